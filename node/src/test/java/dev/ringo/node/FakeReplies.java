@@ -5,6 +5,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Complete replies for a {@link FakeGateway}, from the fields that matter to a test. */
 public final class FakeReplies {
@@ -33,6 +34,22 @@ public final class FakeReplies {
         .lines()
         .map(line -> (line.startsWith("{\"end\"") ? line : merge(defaults, line)) + "\n")
         .collect(Collectors.joining());
+  }
+
+  /** Returns an array of replicas. */
+  public static String replicas(String... rows) {
+    String defaults =
+        """
+        {"id":"AA","domain":"d","path":"d","node":"n","replicas":3,"target_replicas":3,"epoch":1,
+         "num_entries":0,"size":0,"committed":0,"behind":0,"blocked_at":0}
+        """;
+    return Stream.of(rows).map(row -> merge(defaults, row)).toList().toString();
+  }
+
+  public static String erasure(String fields) {
+    return merge(
+        "{\"id\":\"x\",\"domain\":\"d\",\"path\":\"d\",\"up_to\":\"2026-12-21T00:00:00Z\"}",
+        fields);
   }
 
   private static String merge(String defaults, String fields) {

@@ -68,9 +68,9 @@ public record ErasureLedger(
     creations.computeIfAbsent(path, any -> new TreeSet<>()).add(creation);
   }
 
-  /** Adds the creation id of a domain, given its line in a listing or manifest. Ignores tables. */
-  public void addDomain(Map<?, ?> fields) {
-    if (!fields.containsKey("table") && fields.get("creation") instanceof String creation) {
+  /** Adds the creation id of a domain, given its line in a stored ledger. */
+  private void addDomain(Map<?, ?> fields) {
+    if (fields.get("creation") instanceof String creation) {
       addCreation(String.valueOf(fields.get("path")), creation);
     }
   }

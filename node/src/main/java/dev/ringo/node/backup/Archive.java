@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
@@ -54,6 +55,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** The name of a file. A backup manifest's name also contains a time. */
   private static final Pattern NAME = Pattern.compile("\\w+/(?:([\\dTZ:.-]+)-)?\\p{XDigit}{64}");
 
+  private static final int MAX_LISTINGS = 10;
   private static final int BUFFER_BYTES = 1 << 17;
 
   Archive(Store store, Optional<Encryption> encryption) {
@@ -162,6 +164,25 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** Lists a folder, without the files that other programs have left there. */
   List<String> list(String folder) throws IOException {
     return store.list(folder).stream().filter(name -> NAME.matcher(name).matches()).toList();
+  }
+
+  /** Reads a folder of small files that other commands may be replacing. Does not decrypt them. */
+  Map<String, byte[]> readAll(String folder) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Map<String, byte[]> files = new TreeMap<>();
+        for (String name : list(folder)) {
+          try (InputStream file = store.open(name)) {
+            files.put(name, file.readAllBytes());
+          }
+        }
+        return files;
+      } catch (NoSuchFileException replaced) {
+        if (attempt == MAX_LISTINGS) {
+          throw replaced;
+        }
+      }
+    }
   }
 
   /** Returns the time in the name of a backup. */

@@ -2,6 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.backup.Listing.Expiry;
@@ -13,12 +14,10 @@ import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +27,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -56,12 +54,6 @@ final class Archiver {
 
   /** Number of unavailable chunks and tables after which further ones are no longer retried. */
   private static final int MAX_AWAITED = 10;
-
-  /** Fields of a retention policy reply that report status and are not settings. */
-  private static final Set<String> STATUS_FIELDS = Set.of("expired", "deletion");
-
-  /** The field of a recorded object with the position of its first entry. */
-  private static final String FROM = "from";
 
   /** Number of unavailable chunks in a row after which the rest of a domain is not requested. */
   private static final int MAX_UNAVAILABLE_CHUNKS = 100;
@@ -149,7 +141,7 @@ final class Archiver {
   }
 
   /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
-  Part known(Map<?, ?> listed) {
+  Part known(PartOptions listed) {
     return new Part(listed, new ArrayList<>(before.piecesOf(listed)));
   }
 
@@ -177,7 +169,7 @@ final class Archiver {
   }
 
   private void completeDomain(Part part, Expiry expiry) throws IOException {
-    long newest = Reply.number(part.options(), "chunks") - 1;
+    long newest = part.options().chunks().orElseThrow() - 1;
     ReadPlan plan = new ReadPlan(part.pieces(), checkpoints(part), newest, expiry);
     Set<Long> changed = changedChunks(part, plan);
     if (!changed.isEmpty()) {
@@ -248,7 +240,7 @@ final class Archiver {
         new Connections<>(READERS, read -> add(read, pieces, gaps))) {
       // Until a bucket's other ranges are read, compaction may remove objects from them. The last
       // range must be read after that, to have the entries that replaced those.
-      boolean mayBeCompacted = part.bucketQuery().isPresent() && plan.ranges().size() > 1;
+      boolean mayBeCompacted = part.isBucket() && plan.ranges().size() > 1;
       for (ReadPlan.Range range : plan.ranges()) {
         if (mayBeCompacted && range.isLast()) {
           connections.awaitAll();
@@ -288,15 +280,12 @@ final class Archiver {
   }
 
   /** Returns the retention policy of a domain, given its fields in the gateway's list. */
-  Map<?, ?> retentionOf(Map<?, ?> listed) {
-    String path = Paths.RETENTION + listed.get("path");
+  SavedPolicy retentionOf(PartOptions listed) {
+    String path = Paths.RETENTION + listed.path();
     try {
-      Map<Object, Object> policy =
-          new LinkedHashMap<>(
-              idle.retentionOf(listed)
-                  .orElseGet(() -> retries().retry(() -> gateway.get(path).map())));
-      policy.keySet().removeAll(STATUS_FIELDS);
-      return policy;
+      return SavedPolicy.of(
+          idle.retentionOf(listed)
+              .orElseGet(() -> retries().retry(() -> gateway.get(path).as(RetentionReply.class))));
     } catch (CommandFailure e) {
       throw counted(e);
     }
@@ -314,8 +303,8 @@ final class Archiver {
   private Map<DomainPosition, Piece> checkpoints(Part part) {
     Map<DomainPosition, Piece> byStart = new HashMap<>();
     for (Part checkpoint : before.checkpointsOf(part.options())) {
-      if (checkpoint.options().get(FROM) instanceof String cursor) {
-        DomainPosition from = DomainPosition.at(cursor);
+      if (checkpoint.options().from().isPresent()) {
+        DomainPosition from = DomainPosition.at(checkpoint.options().from().get());
         checkpoint.pieces().stream()
             .filter(piece -> from.isBefore(piece.next()))
             .forEach(piece -> byStart.put(from, piece.spanning(from, piece.next())));
@@ -405,7 +394,7 @@ final class Archiver {
     }
     Archive.Added object = archive.addObject(compresses, out -> copy(old, selected, out));
     Piece piece = new Piece(object.name(), object.size(), count, old.from(), old.next());
-    checkpoint(part, piece.from(), piece);
+    checkpoint(part, piece);
     return Optional.of(piece);
   }
 
@@ -503,7 +492,7 @@ final class Archiver {
       PieceWriter writer = new PieceWriter(source, part.isTable());
       while (writer.hasMore()) {
         Piece piece = writer.next(position);
-        checkpoint(part, position, piece);
+        checkpoint(part, piece);
         pieces.add(piece);
         position = piece.next();
       }
@@ -511,10 +500,9 @@ final class Archiver {
     }
   }
 
-  private void checkpoint(Part part, DomainPosition from, Piece piece) throws IOException {
-    Map<String, Object> options = Json.object(FROM, from.cursor());
-    part.options().forEach((name, value) -> options.put(name.toString(), value));
-    archive.checkpoint(before.generation(), new Part(options, List.of(piece)));
+  private void checkpoint(Part part, Piece piece) throws IOException {
+    archive.checkpoint(
+        before.generation(), new Part(part.options().startingAt(piece.from()), List.of(piece)));
   }
 
   private void reportBytes(long added) {

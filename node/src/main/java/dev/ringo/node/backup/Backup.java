@@ -5,12 +5,11 @@ import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
-import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -51,14 +50,9 @@ record Backup(
     this(generation, History.NONE, Map.of(), List.of(), parts);
   }
 
-  /** The field with the retention policy of a domain. */
-  static final String RETENTION_FIELD = "rules";
-
-  private static final Set<Object> RULES = Set.of("keep", "keep-size", "lock", "compliance");
-
-  /** Fields of a domain's line that are not options of its creation. */
-  private static final Set<String> DESCRIPTION =
-      Set.of("domain", "path", "id", "creation", "chunks", "table", "bucket", RETENTION_FIELD);
+  /** The generation and the history, as a manifest stores them. */
+  private record Origin(
+      String cluster, String erasures, String run, String recoveries, List<String> lost) {}
 
   /**
    * Some entries of a domain or table, stored as one object.
@@ -111,22 +105,18 @@ record Backup(
     }
   }
 
-  /**
-   * A domain or table.
-   *
-   * @param options its fields in the gateway's list
-   */
-  record Part(Map<?, ?> options, List<Piece> pieces) {
+  /** A domain or table. */
+  record Part(PartOptions options, List<Piece> pieces) {
 
-    private static Part of(Dataset dataset) {
+    private static Part of(Dataset dataset) throws IOException {
       List<Piece> pieces = new ArrayList<>();
       dataset.objects().forEach(object -> pieces.add(Piece.of(object, endOf(pieces))));
-      return new Part(dataset.fields(), pieces);
+      return new Part(ReplyJson.read(Json.text(dataset.fields()), PartOptions.class), pieces);
     }
 
     private Dataset toDataset() {
       return new Dataset(
-          options,
+          ReplyJson.fields(options),
           IntStream.range(0, pieces.size())
               .mapToObj(i -> pieces.get(i).toStored(endOf(pieces.subList(0, i))))
               .toList());
@@ -137,88 +127,36 @@ record Backup(
     }
 
     String identity() {
-      return identityOf(options);
+      return options.identity();
     }
 
     String path() {
-      return String.valueOf(options.get("path"));
+      return options.path();
     }
 
     String creation() {
-      return Reply.text(options, "creation");
+      return options.creation().orElse("");
     }
 
     boolean isTable() {
-      return Boolean.TRUE.equals(options.get("table"));
+      return options.table();
     }
 
     /** Returns the number of partitions of a table. The table of tokens has one. */
     int partitions() {
-      return options.get("chunks") instanceof Number count ? count.intValue() : 1;
+      return options.chunks().orElse(1L).intValue();
     }
 
     int partitionOf(Entry entry) {
       return Integer.remainderUnsigned(Frame.crcOf(entry.key()), partitions());
     }
 
-    /** Returns what distinguishes a domain or table, also from an earlier one of the same name. */
-    static String identityOf(Map<?, ?> options) {
-      return options.get("path") + " " + options.get("id") + " " + options.get("creation");
+    SavedPolicy policy() {
+      return options.rules().orElse(SavedPolicy.NONE);
     }
 
-    /** Returns the query that creates the domain or table with its options. */
-    String createQuery() {
-      StringBuilder query = new StringBuilder("?create");
-      options.forEach(
-          (name, value) -> {
-            if (!DESCRIPTION.contains(name.toString()) && !Boolean.FALSE.equals(value)) {
-              query.append('&').append(name);
-              query.append(Boolean.TRUE.equals(value) ? "" : "=" + value);
-            }
-          });
-      return isTable() ? query + "&partitions=" + options.get("chunks") : query.toString();
-    }
-
-    /**
-     * Returns the queries that set the retention policy of the domain, one for each request.
-     *
-     * @param existing the retention settings that the domain already has, which are not
-     *     overwritten. Holds are always added
-     */
-    List<String> retentionQueries(Set<?> existing) {
-      List<String> queries = new ArrayList<>();
-      if (options.get(RETENTION_FIELD) instanceof Map<?, ?> policy) {
-        policy.forEach(
-            (setting, value) -> {
-              if (value instanceof List<?> holds) {
-                holds.forEach(key -> queries.add("?hold=" + key));
-              } else if (RULES.contains(setting) && !existing.contains(setting)) {
-                queries.add("?" + setting + "=" + value);
-              }
-            });
-      }
-      return queries;
-    }
-
-    /** Returns a bucket's encoded CORS rules, lifecycle rules and public access. */
-    Optional<String> bucketRules() {
-      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
-              && policy.get("bucket-rules") instanceof String words
-          ? Optional.of(words)
-          : Optional.empty();
-    }
-
-    boolean hasObjectLock() {
-      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
-          && policy.containsKey("object-lock");
-    }
-
-    /** Returns the query that configures the domain as a bucket, if it was one. */
-    Optional<String> bucketQuery() {
-      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
-              && policy.get("bucket") instanceof String settings
-          ? Optional.of("?bucket=" + PercentEncoding.encode(settings))
-          : Optional.empty();
+    boolean isBucket() {
+      return policy().bucket().isPresent();
     }
 
     long entries() {
@@ -243,31 +181,31 @@ record Backup(
 
   void writeTo(OutputStream out) throws IOException {
     List<Dataset> datasets = parts.stream().map(Part::toDataset).toList();
-    Map<String, Object> origin =
-        Json.object(
-            "cluster", generation.cluster(),
-            "erasures", generation.start().digest(),
-            "run", history.run(),
-            "recoveries", history.recoveries(),
-            "lost", history.lost().stream().sorted().toList());
-    new BackupManifest(generation.begin(), erased, incomplete, origin, datasets).writeTo(out);
+    Origin origin =
+        new Origin(
+            generation.cluster(),
+            generation.start().digest(),
+            history.run(),
+            history.recoveries(),
+            history.lost().stream().sorted().toList());
+    new BackupManifest(generation.begin(), erased, incomplete, ReplyJson.fields(origin), datasets)
+        .writeTo(out);
   }
 
   static Backup readFrom(String name, InputStream in) throws IOException {
     try {
       BackupManifest manifest = BackupManifest.read(name, in);
-      Map<?, ?> origin = manifest.origin();
+      Origin origin = ReplyJson.read(Json.text(manifest.origin()), Origin.class);
+      List<Part> parts = new ArrayList<>();
+      for (Dataset dataset : manifest.datasets()) {
+        parts.add(Part.of(dataset));
+      }
       return new Backup(
-          new Generation(
-              Reply.text(origin, "cluster"),
-              new ErasureMark(manifest.begin(), Reply.text(origin, "erasures"))),
-          new History(
-              Reply.text(origin, "run"),
-              Reply.text(origin, "recoveries"),
-              Reply.texts(origin, "lost")),
+          new Generation(origin.cluster(), new ErasureMark(manifest.begin(), origin.erasures())),
+          new History(origin.run(), origin.recoveries(), Set.copyOf(origin.lost())),
           manifest.erased(),
           manifest.incomplete(),
-          manifest.datasets().stream().map(Part::of).toList());
+          parts);
     } catch (InvalidManifestException e) {
       throw CommandFailure.failed(e.getMessage());
     }

@@ -1,11 +1,11 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.http.reply.ErasureLine;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +14,17 @@ import java.util.function.Predicate;
 /** Tells which backups may have the values of an erasure, and whether a restore omits them. */
 final class BackupExposure {
 
+  /** The backups of a generation that may have the values, and whether a restore omits them. */
+  private record Exposed(
+      String target, long backups, String first, String last, boolean synced, boolean omitted) {}
+
   private final List<KnownTarget> targets;
-  private final List<Map<?, ?>> erasures;
+  private final List<ErasureLine> erasures;
   private final Optional<String> doubt;
-  private final Map<ErasureMark, Predicate<Map<?, ?>>> marks = new HashMap<>();
+  private final Map<ErasureMark, Predicate<ErasureLine>> marks = new HashMap<>();
 
   private BackupExposure(
-      List<KnownTarget> targets, List<Map<?, ?>> erasures, Optional<String> doubt) {
+      List<KnownTarget> targets, List<ErasureLine> erasures, Optional<String> doubt) {
     this.targets = targets;
     this.erasures = erasures;
     this.doubt = doubt;
@@ -42,57 +46,57 @@ final class BackupExposure {
   }
 
   /** Returns the fields of an erasure, and those that describe its backups. */
-  Map<?, ?> annotate(Map<?, ?> erasure) {
-    Map<Object, Object> fields = new LinkedHashMap<>(erasure);
+  Map<String, Object> annotate(ErasureLine erasure) {
+    Map<String, Object> fields = ReplyJson.fields(erasure);
     // The list of backups supersedes what the gateway said before the command synced them.
     fields.remove("backups_need_sync");
-    fields.put("backups", backupsOf(erasure));
+    fields.put("backups", backupsOf(erasure).stream().map(ReplyJson::fields).toList());
     doubt.ifPresent(reason -> fields.put("backups_unknown", reason));
     return fields;
   }
 
   /** Returns a phrase for each generation that may have the values. */
-  List<String> describe(Map<?, ?> erasure) {
+  List<String> describe(ErasureLine erasure) {
     return backupsOf(erasure).stream().map(BackupExposure::phraseOf).toList();
   }
 
-  private List<Map<String, Object>> backupsOf(Map<?, ?> erasure) {
-    List<Map<String, Object>> found = new ArrayList<>();
+  private List<Exposed> backupsOf(ErasureLine erasure) {
+    List<Exposed> found = new ArrayList<>();
     for (KnownTarget target : targets) {
       for (KnownBackups backups : target.backups()) {
         if (!includes(backups.generation().start(), erasure)) {
           found.add(
-              Json.object(
-                  "target", target.location().name(),
-                  "backups", backups.number(),
-                  "first", backups.first(),
-                  "last", backups.last(),
-                  "synced", includes(target.synced(), erasure),
-                  "omitted", includes(target.appliedTo(backups), erasure)));
+              new Exposed(
+                  target.location().name(),
+                  backups.number(),
+                  backups.first(),
+                  backups.last(),
+                  includes(target.synced(), erasure),
+                  includes(target.appliedTo(backups), erasure)));
         }
       }
     }
     return found;
   }
 
-  private boolean includes(ErasureMark mark, Map<?, ?> erasure) {
+  private boolean includes(ErasureMark mark, ErasureLine erasure) {
     return marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
   }
 
-  private static String phraseOf(Map<String, Object> backups) {
-    boolean isOne = backups.get("first").equals(backups.get("last"));
-    return backups.get("target")
+  private static String phraseOf(Exposed backups) {
+    boolean isOne = backups.first().equals(backups.last());
+    return backups.target()
         + ": "
-        + backups.get("first")
-        + (isOne ? "" : " to " + backups.get("last") + ", " + backups.get("backups") + " in total")
+        + backups.first()
+        + (isOne ? "" : " to " + backups.last() + ", " + backups.backups() + " in total")
         + outlookOf(backups);
   }
 
-  private static String outlookOf(Map<String, Object> backups) {
-    if (Boolean.TRUE.equals(backups.get("omitted"))) {
+  private static String outlookOf(Exposed backups) {
+    if (backups.omitted()) {
       return " (a restore omits them)";
     }
-    return Boolean.TRUE.equals(backups.get("synced"))
+    return backups.synced()
         ? " (from another cluster: a restore can bring them back; see --all-clusters)"
         : " (not synced: a restore can bring them back)";
   }

@@ -2,9 +2,10 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.Encryption;
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
@@ -14,7 +15,6 @@ import dev.ringo.ring.BuiltInTables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -48,10 +48,12 @@ final class BackupRegistry {
   /** Older tokens serve targets that were put back to an earlier state, and rotated copies. */
   private static final int MAX_TOKENS = 100;
 
+  private record Tokens(List<String> tokens) {}
+
   private final GatewayClient gateway;
   private final Map<String, List<String>> tokens = new HashMap<>();
   private final Map<String, KnownTarget> targets = new LinkedHashMap<>();
-  private final NavigableMap<String, String> versions = new TreeMap<>();
+  private final NavigableMap<String, Long> versions = new TreeMap<>();
 
   private BackupRegistry(GatewayClient gateway) {
     this.gateway = gateway;
@@ -61,7 +63,7 @@ final class BackupRegistry {
   static BackupRegistry read(GatewayClient gateway) {
     BackupRegistry registry = new BackupRegistry(gateway);
     try {
-      gateway.get(TABLE).list("backups").forEach(registry::add);
+      gateway.get(TABLE).list("backups", TableEntries.Line.class).forEach(registry::add);
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;
@@ -71,14 +73,12 @@ final class BackupRegistry {
     return registry;
   }
 
-  private void add(Map<?, ?> entry) {
-    String key = Reply.text(entry, "path");
-    byte[] value = Base64.getDecoder().decode(Reply.text(entry, "value"));
-    List<?> lines = Reply.list(Reply.parse(new String(value, StandardCharsets.UTF_8)));
-    versions.put(key, Reply.text(entry, "version"));
+  private void add(TableEntries.Line entry) {
+    String key = entry.path();
+    List<String> lines = Reply.elements(new String(entry.bytes(), StandardCharsets.UTF_8));
+    versions.put(key, entry.version());
     if (key.startsWith(TOKENS)) {
-      List<?> recorded = Reply.list(Reply.map(lines.get(0)).get("tokens"));
-      tokens.put(key, recorded.stream().map(String::valueOf).toList());
+      tokens.put(key, Reply.as(lines.get(0), Tokens.class).tokens());
     } else if (!lines.isEmpty() && !key.equals(BuiltInTables.LAST_GOOD_BACKUP)) {
       targets.put(key, KnownTarget.of(key.replaceFirst("\\..*", ""), lines));
     }
@@ -146,7 +146,7 @@ final class BackupRegistry {
     String key = keyOf(target.id(), target.location());
     Request request = gateway.request("PUT", TABLE + "/" + key);
     try {
-      send(request.with("If-Match", '"' + versions.get(key) + '"'), target.toLines());
+      send(request.with("If-Match", "\"" + versions.get(key) + "\""), target.toLines());
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.CONFLICT) {
         throw e;
@@ -155,12 +155,12 @@ final class BackupRegistry {
   }
 
   private static void send(Request request, List<?> lines) {
-    request.set(() -> request.send(Json.text(lines).getBytes(StandardCharsets.UTF_8)));
+    request.set(() -> request.send(ReplyJson.write(lines)));
   }
 
   /** Records a backup without errors, for the cluster's health. */
   void putLastGood(Instant started) {
-    putFact(BuiltInTables.LAST_GOOD_BACKUP, "time", started.toString());
+    put(BuiltInTables.LAST_GOOD_BACKUP, List.of(Map.of("time", started.toString())));
   }
 
   /** Returns the tokens of this cluster's recent {@link Claims} in a target. */
@@ -177,12 +177,8 @@ final class BackupRegistry {
             .distinct()
             .limit(MAX_TOKENS)
             .toList();
-    putFact(TOKENS + targetId, "tokens", recent);
+    put(TOKENS + targetId, List.of(new Tokens(recent)));
     return token;
-  }
-
-  private void putFact(String key, String field, Object value) {
-    put(key, List.of(Json.object(field, value)));
   }
 
   /** Records the creation id of a restored domain, which its erasures need after its deletion. */

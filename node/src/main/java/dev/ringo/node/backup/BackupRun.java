@@ -4,7 +4,6 @@ import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -279,17 +277,14 @@ final class BackupRun {
       problems.add("a node did not confirm the list of domains, so new ones may be missing");
     }
     Archiver ofTokens = archiver(reusable, builtInLimit);
-    read(ofTokens, ofTokens.known(Json.object("path", Archiver.TOKENS, "table", true)), listing);
+    read(ofTokens, ofTokens.known(PartOptions.TOKENS), listing);
     Archiver archiver = archiver(reusable, Retries.LIMIT);
     archiver.findIdleDomains();
-    Map<String, Object> policies = new HashMap<>();
-    base.parts()
-        .forEach(it -> policies.put(it.identity(), it.options().get(Backup.RETENTION_FIELD)));
-    for (Map<?, ?> listed : listing.datasets()) {
-      Map<Object, Object> options = new LinkedHashMap<>(listed);
-      if (!listed.containsKey("table")) {
-        options.put(Backup.RETENTION_FIELD, retentionOf(listed, archiver, policies));
-      }
+    Map<String, SavedPolicy> policies = new HashMap<>();
+    base.parts().forEach(it -> policies.put(it.identity(), it.policy()));
+    for (PartOptions listed : listing.datasets()) {
+      PartOptions options =
+          listed.table() ? listed : listed.withRules(retentionOf(listed, archiver, policies));
       read(archiver, archiver.known(options), listing);
     }
     partlyRead.putAll(archiver.partlyRead());
@@ -302,14 +297,15 @@ final class BackupRun {
   }
 
   /** Returns a domain's retention policy, or that of the last backup if it cannot be read. */
-  private Object retentionOf(Map<?, ?> domain, Archiver archiver, Map<String, Object> earlier) {
+  private SavedPolicy retentionOf(
+      PartOptions domain, Archiver archiver, Map<String, SavedPolicy> earlier) {
     try {
       return archiver.retentionOf(domain);
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.NOT_FOUND) {
-        problems.add(tolerated(e, "cannot read the retention policy of " + domain.get("path")));
+        problems.add(tolerated(e, "cannot read the retention policy of " + domain.path()));
       }
-      return Objects.requireNonNullElse(earlier.get(Part.identityOf(domain)), Map.of());
+      return earlier.getOrDefault(domain.identity(), SavedPolicy.NONE);
     }
   }
 

@@ -1,15 +1,13 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +34,6 @@ final class Claims {
       "If this cluster is a clone, use another target. If the backups are its own, or their"
           + " cluster is gone for good, run 'ringo backup' once with --take-over";
 
-  private static final int MAX_ATTEMPTS = 10;
   private static final int FINGERPRINT_DIGITS = 16;
 
   /** Whether the cluster is the one that made the claims. */
@@ -56,26 +53,14 @@ final class Claims {
   private record Claim(
       String cluster, String token, Set<String> addresses, Set<String> creations, String synced) {
 
-    static Claim of(Map<?, ?> fields) {
-      return new Claim(
-          Reply.text(fields, "cluster"),
-          Reply.text(fields, "token"),
-          Reply.texts(fields, "addresses"),
-          Reply.texts(fields, "creations"),
-          Reply.text(fields, "synced"));
-    }
-
     void writeTo(OutputStream out) throws IOException {
-      Map<String, Object> fields =
-          Json.object(
-              "cluster", cluster,
-              "token", token,
-              "addresses", List.copyOf(addresses),
-              "creations", List.copyOf(creations),
-              "synced", synced);
-      out.write(Json.text(fields).getBytes(StandardCharsets.UTF_8));
+      out.write(ReplyJson.write(this));
     }
   }
+
+  private record Member(String node) {}
+
+  private record Members(List<Member> members) {}
 
   private final Archive files;
   private final String cluster;
@@ -96,41 +81,27 @@ final class Claims {
       Archive archive, String cluster, Stream<String> creations, GatewayClient gateway)
       throws IOException {
     Claims claims = new Claims(archive, cluster, fingerprints(creations), addressesOf(gateway));
-    for (int attempt = 1; ; attempt++) {
-      try {
-        claims.load();
-        return claims;
-      } catch (NoSuchFileException replaced) {
-        if (attempt == MAX_ATTEMPTS) {
-          throw replaced;
-        }
-      }
-    }
+    archive.readAll(FOLDER).forEach(claims::add);
+    return claims;
   }
 
-  private void load() throws IOException {
-    for (String name : files.list(FOLDER)) {
-      if (!files.isIntact(name)) {
-        damaged.add(name);
-        continue;
-      }
-      try (InputStream file = files.store().open(name)) {
-        Claim claim = Claim.of(Reply.map(new String(file.readAllBytes(), StandardCharsets.UTF_8)));
-        if (claim.cluster().equals(cluster)
-            || !Collections.disjoint(claim.creations(), creations)) {
-          byFile.put(name, claim);
-        }
-      }
+  private void add(String name, byte[] file) {
+    String json = new String(file, StandardCharsets.UTF_8);
+    if (!name.endsWith(BackupRegistry.hash(json))) {
+      damaged.add(name);
+      return;
+    }
+    Claim claim = Reply.as(json, Claim.class);
+    if (claim.cluster().equals(cluster) || !Collections.disjoint(claim.creations(), creations)) {
+      byFile.put(name, claim);
     }
   }
 
   /** Returns no addresses if the gateway refuses to list them. */
   private static Set<String> addressesOf(GatewayClient gateway) {
     try {
-      Map<?, ?> reply = new Retries().retry(() -> gateway.get("/cluster/members").map());
-      return fingerprints(
-          Reply.list(reply.get("members")).stream()
-              .map(member -> Reply.text(Reply.map(member), "node")));
+      Members reply = new Retries().retry(() -> gateway.get("/cluster/members").as(Members.class));
+      return fingerprints(reply.members().stream().map(Member::node));
     } catch (CommandFailure e) {
       if (e.isTemporary()) {
         throw e;
@@ -195,7 +166,7 @@ final class Claims {
 
   /** Records that the ledger has these erasures. A race leaves two claims, which is harmless. */
   void markSynced(ClusterErasures erasures) throws IOException {
-    String time = Reply.text(erasures.trailer(), "time");
+    String time = erasures.time().toString();
     replaceBy(
         byFile.values().stream()
             .map(it -> new Claim(it.cluster(), it.token(), it.addresses(), it.creations(), time))

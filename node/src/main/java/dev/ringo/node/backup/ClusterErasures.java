@@ -1,6 +1,8 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.backup.ErasureLedger;
+import dev.ringo.http.reply.DomainLine;
+import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
@@ -18,42 +20,44 @@ import java.util.Set;
  * The erasures of a cluster.
  *
  * @param lines the gateway's list
- * @param trailer its last line
+ * @param time the cluster's time before it read the list
  */
-record ClusterErasures(List<Map<?, ?>> lines, Map<?, ?> trailer) {
+record ClusterErasures(List<ErasureLine> lines, Instant time) {
 
-  static final ClusterErasures NONE = new ClusterErasures(List.of(), Map.of());
+  private record Trailer(String time) {}
+
+  static final ClusterErasures NONE = new ClusterErasures(List.of(), Instant.EPOCH);
 
   /** Reads the erasures, without retries. */
   static ClusterErasures read(GatewayClient gateway) throws IOException {
-    List<Map<?, ?>> lines = new ArrayList<>();
-    return new ClusterErasures(lines, gateway.get("/mon/erasures").list("erasures", lines::add));
+    List<ErasureLine> lines = new ArrayList<>();
+    String trailer = gateway.get("/mon/erasures").list("erasures", ErasureLine.class, lines::add);
+    return new ClusterErasures(lines, Instant.parse(Reply.as(trailer, Trailer.class).time()));
   }
 
   /** Returns the cluster's time, and the erasures whose values no read returns from now on. */
   ErasureMark completed() {
     return ErasureMark.of(
-        Instant.parse(Reply.text(trailer, "time")),
-        lines.stream().filter(erasure -> List.of().equals(erasure.get("working"))).toList());
+        time, lines.stream().filter(erasure -> erasure.working().isEmpty()).toList());
   }
 
   /** Returns the erasures with the creation ids that their domains have or had in the cluster. */
   ErasureLedger toLedger(GatewayClient gateway, Optional<BackupRegistry> registry) {
     ErasureLedger ledger = new ErasureLedger();
     Set<String> paths = new HashSet<>();
-    for (Map<?, ?> erasure : lines) {
-      long upTo = Instant.parse(Reply.text(erasure, "up_to")).getEpochSecond();
-      ledger.addErasures(Map.of(Reply.text(erasure, "id"), upTo));
-      paths.add(Reply.text(erasure, "path"));
+    for (ErasureLine erasure : lines) {
+      long upTo = Instant.parse(erasure.upTo()).getEpochSecond();
+      ledger.addErasures(Map.of(erasure.id(), upTo));
+      paths.add(erasure.path());
     }
     for (String path : paths) {
       registry.ifPresent(it -> it.restoredAs(path).forEach(id -> ledger.addCreation(path, id)));
     }
     if (!paths.isEmpty()) {
       new Retries()
-          .retry(() -> gateway.get(Paths.DOMAINS).list("domains")).stream()
-              .filter(domain -> paths.contains(Reply.text(domain, "path")))
-              .forEach(ledger::addDomain);
+          .retry(() -> gateway.get(Paths.DOMAINS).list("domains", DomainLine.class)).stream()
+              .filter(domain -> !domain.table() && paths.contains(domain.path()))
+              .forEach(domain -> ledger.addCreation(domain.path(), domain.creation()));
     }
     return ledger;
   }

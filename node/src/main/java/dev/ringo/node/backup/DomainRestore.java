@@ -1,6 +1,9 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.ReplicaRow;
+import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainEntries;
@@ -18,10 +21,13 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Restores a domain from a backup. Entries are put in order and with their ids, so that the domain
@@ -67,22 +73,20 @@ final class DomainRestore {
 
   /** Restores the domain, and returns the number of entries that were missing. */
   long run() throws IOException {
-    boolean isNew = retries.retry(this::create);
+    boolean isNew = retries.retry(() -> create(gateway, path + part.options().createQuery()));
     long begin = isNew ? 0 : stored();
     if (begin > 0 && entriesIn(replicas()) < begin) {
       requireNoGap(begin);
     }
     if (begin == 0) {
-      part.bucketQuery()
-          .ifPresent(
-              query -> retries.retry(() -> gateway.post(Paths.RETENTION + name + query).text()));
+      part.policy().bucket().ifPresent(it -> changePolicy("?bucket=" + PercentEncoding.encode(it)));
     }
     // A domain under another name gets no retention policy: it can be deleted, and keeps expired
     // entries.
     if (begin == 0 && name.equals(part.path())) {
-      for (String query : part.retentionQueries(isNew ? Set.of() : retentionPolicy().keySet())) {
-        retries.retry(() -> gateway.post(Paths.RETENTION + part.path() + query).text());
-      }
+      part.policy()
+          .queries(isNew ? SavedPolicy.NONE : SavedPolicy.of(retentionPolicy()))
+          .forEach(this::changePolicy);
     }
 
     done = begin;
@@ -94,7 +98,7 @@ final class DomainRestore {
           send();
           restoreBucketRules(isNew || restored > 0);
           // Last, because a bucket with object lock accepts no restored entries.
-          if (part.hasObjectLock() && name.equals(part.path())) {
+          if (part.policy().objectLock() && name.equals(part.path())) {
             gateway.post(Paths.RETENTION + name + "?object-lock=true").text();
           }
           return restored;
@@ -108,9 +112,9 @@ final class DomainRestore {
     }
   }
 
-  /** Creates the domain with its options. Returns false if it exists. */
-  private boolean create() {
-    String reply = gateway.post(path + part.createQuery()).text();
+  /** Sends the request that creates a domain. Returns false if it exists. */
+  static boolean create(GatewayClient gateway, String request) {
+    String reply = gateway.post(request).text();
     if (reply.contains("domain already exists")) {
       return false;
     }
@@ -174,8 +178,8 @@ final class DomainRestore {
 
   /** Returns the number of the backup's entries that the domain holds. */
   private long stored() throws IOException {
-    List<Map<?, ?>> replicas = replicas();
-    Map<Long, Long> last = Reply.maxPerChunk(replicas, "last").descendingMap();
+    List<ReplicaRow> replicas = replicas();
+    Map<Long, Long> last = maxPerChunk(replicas, ReplicaRow::last).descendingMap();
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
       Optional<Entry> end = lastEntry(chunk.getKey(), chunk.getValue());
       if (end.isPresent()) {
@@ -185,12 +189,19 @@ final class DomainRestore {
     return 0;
   }
 
-  private List<Map<?, ?>> replicas() {
-    return retries.retry(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
+  private List<ReplicaRow> replicas() {
+    return retries.retry(
+        () -> gateway.get("/mon/domains/domain?detail&name=" + name).rows(ReplicaRow[].class));
   }
 
-  private static long entriesIn(List<Map<?, ?>> replicas) {
-    return Reply.maxPerChunk(replicas, "num_entries").values().stream().mapToLong(n -> n).sum();
+  private static NavigableMap<Long, Long> maxPerChunk(
+      List<ReplicaRow> replicas, Function<ReplicaRow, Long> field) {
+    return replicas.stream()
+        .collect(Collectors.toMap(ReplicaRow::chunk, field, Math::max, TreeMap::new));
+  }
+
+  private static long entriesIn(List<ReplicaRow> replicas) {
+    return maxPerChunk(replicas, ReplicaRow::numEntries).values().stream().mapToLong(n -> n).sum();
   }
 
   /**
@@ -198,9 +209,9 @@ final class DomainRestore {
    * compacted and expired ones. A gap cannot be filled, as entries are only appended.
    */
   private void requireNoGap(long end) throws IOException {
-    long expired = expiredChunks();
+    long expired = retentionPolicy().expired();
     DomainPosition first = DomainPosition.at(expired, 1);
-    boolean isBucket = part.bucketQuery().isPresent();
+    boolean isBucket = part.isBucket();
     SupersededEntries compacted = new SupersededEntries(() -> entriesFrom(first));
     long missing = 0;
     try (DomainEntries domain = entriesFrom(first);
@@ -226,7 +237,9 @@ final class DomainRestore {
       }
     }
     // Chunks that expired meanwhile look like a gap.
-    if (missing > 0 && !(isBucket && compacted.verify()) && expiredChunks() == expired) {
+    if (missing > 0
+        && !(isBucket && compacted.verify())
+        && retentionPolicy().expired() == expired) {
       throw CommandFailure.failed(
           ("%d entries are missing before its last one, as after a restore from a damaged"
                   + " backup; use --as to restore everything under another name")
@@ -245,13 +258,13 @@ final class DomainRestore {
 
   /** Follows the entries, or a lifecycle rule would act on a part of a key's history. */
   private void restoreBucketRules(boolean hasRestored) {
-    Optional<String> saved = part.bucketRules().filter(any -> name.equals(part.path()));
-    Object existing = saved.map(any -> retentionPolicy().get("bucket-rules")).orElse(null);
-    if (saved.isPresent() && existing == null && hasRestored) {
+    Optional<String> saved = part.policy().bucketRules().filter(any -> name.equals(part.path()));
+    Optional<String> existing = saved.flatMap(any -> retentionPolicy().bucketRules());
+    if (saved.isPresent() && existing.isEmpty() && hasRestored) {
       for (String word : saved.get().split(",", -1)) {
-        retries.retry(() -> gateway.post(Paths.RETENTION + name + "?bucket-rules=" + word).text());
+        changePolicy("?bucket-rules=" + word);
       }
-    } else if (saved.isPresent() && !saved.get().equals(existing)) {
+    } else if (!saved.equals(existing)) {
       System.err.println(
           "ringo restore: "
               + name
@@ -259,12 +272,12 @@ final class DomainRestore {
     }
   }
 
-  private long expiredChunks() {
-    return retentionPolicy().get("expired") instanceof Number chunks ? chunks.longValue() : 0;
+  private void changePolicy(String query) {
+    retries.retry(() -> gateway.post(Paths.RETENTION + name + query).text());
   }
 
-  private Map<?, ?> retentionPolicy() {
-    return retries.retry(() -> gateway.get(Paths.RETENTION + name).map());
+  private RetentionReply retentionPolicy() {
+    return retries.retry(() -> gateway.get(Paths.RETENTION + name).as(RetentionReply.class));
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */

@@ -59,7 +59,8 @@ record ErasedEntries(
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()
             .flatMap(backup -> backup.parts().stream())
-            .forEach(part -> ledger.addDomain(part.options()));
+            .filter(part -> !part.isTable())
+            .forEach(part -> ledger.addCreation(part.path(), part.creation()));
       }
     }
     ErasureLedger byName = received.scopedTo(cluster, time);

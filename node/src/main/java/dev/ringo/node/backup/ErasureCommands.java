@@ -1,12 +1,12 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.backup.ErasureLedger;
+import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,14 +45,14 @@ public final class ErasureCommands {
       @Mixin JsonOption json)
       throws IOException {
     String path = version == null ? Paths.item(domain, key) : Paths.version(domain, key, version);
-    Map<?, ?> erased = gateway.request("DELETE", path).map();
+    ErasureLine erased = gateway.request("DELETE", path).as(ErasureLine.class);
     StringBuilder text = new StringBuilder();
-    text.append(
-        Boolean.FALSE.equals(erased.get("values_exact")) ? "erased: at least " : "erased: ");
-    text.append(erased.get("values")).append(" values, on ");
-    text.append(Reply.list(erased.get("done")).size()).append(" nodes");
-    Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
-    Reply.list(erased.get("unreachable"))
+    text.append(erased.valuesExact().orElse(true) ? "erased: " : "erased: at least ");
+    text.append(erased.values().orElse(0L)).append(" values, on ");
+    text.append(erased.done().size()).append(" nodes");
+    erased.working().forEach(node -> text.append("\nworking: ").append(node));
+    erased
+        .unreachable()
         .forEach(
             node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
     BackupExposure exposure = syncKnownTargets(gateway);
@@ -183,18 +183,18 @@ public final class ErasureCommands {
     TextTable table =
         new TextTable(
             "time", "domain", "id", "done", "working", "unreachable", "may be in backups");
-    List<Map<?, ?>> rows = new ArrayList<>();
-    for (Map<?, ?> erasure : erasures.lines()) {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (ErasureLine erasure : erasures.lines()) {
       List<String> backups = new ArrayList<>(exposure.describe(erasure));
       exposure.doubt().ifPresent(why -> backups.add("unknown"));
       rows.add(exposure.annotate(erasure));
       table.add(
-          erasure.get("time"),
-          Paths.display(String.valueOf(erasure.get("domain")), String.valueOf(erasure.get("path"))),
-          erasure.get("id"),
-          Reply.list(erasure.get("done")).size(),
-          Reply.list(erasure.get("working")).size(),
-          Reply.list(erasure.get("unreachable")).size(),
+          erasure.time(),
+          Paths.display(erasure.domain(), erasure.path()),
+          erasure.id(),
+          erasure.done().size(),
+          erasure.working().size(),
+          erasure.unreachable().size(),
           backups.isEmpty() ? "none recorded" : String.join("; ", backups));
     }
     json.print(table, rows);

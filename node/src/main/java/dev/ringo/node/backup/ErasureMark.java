@@ -1,12 +1,12 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.Digests;
+import dev.ringo.http.reply.ErasureLine;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -25,7 +25,7 @@ record ErasureMark(Instant time, String digest) {
   }
 
   /** Returns the mark of the erasures up to a time, given their lines in the gateway's list. */
-  static ErasureMark of(Instant time, List<Map<?, ?>> erasures) {
+  static ErasureMark of(Instant time, List<ErasureLine> erasures) {
     MessageDigest digest = Digests.sha256();
     erasures.stream()
         .filter(erasure -> !timeOf(erasure).isAfter(time))
@@ -36,23 +36,23 @@ record ErasureMark(Instant time, String digest) {
   }
 
   /** Returns the mark of all these erasures. */
-  static ErasureMark of(List<Map<?, ?>> erasures) {
+  static ErasureMark of(List<ErasureLine> erasures) {
     return of(
         erasures.stream().map(ErasureMark::timeOf).max(Instant::compareTo).orElse(Instant.EPOCH),
         erasures);
   }
 
   /** Returns a test for the erasures that were known, given all that the cluster has now. */
-  Predicate<Map<?, ?>> among(List<Map<?, ?>> erasures) {
+  Predicate<ErasureLine> among(List<ErasureLine> erasures) {
     boolean matches = equals(of(time, erasures));
     return erasure -> matches && !timeOf(erasure).isAfter(time);
   }
 
-  private static String stateOf(Map<?, ?> erasure) {
-    return erasure.get("id") + " " + erasure.get("up_to");
+  private static String stateOf(ErasureLine erasure) {
+    return erasure.id() + " " + erasure.upTo();
   }
 
-  private static Instant timeOf(Map<?, ?> erasure) {
-    return Instant.parse(String.valueOf(erasure.get("time")));
+  private static Instant timeOf(ErasureLine erasure) {
+    return Instant.parse(erasure.time());
   }
 }

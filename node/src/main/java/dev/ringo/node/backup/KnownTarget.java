@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.backup.ErasureLedger;
-import dev.ringo.node.cli.Json;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.net.URI;
@@ -87,58 +87,80 @@ record KnownTarget(
     return with(all);
   }
 
+  /** A generation as it is stored. */
+  private record GenerationLine(
+      String target,
+      String writer,
+      String begin,
+      String erasures,
+      String first,
+      String last,
+      long number) {}
+
+  /** The further fields of the first generation. */
+  private record TargetFields(
+      String target,
+      String cluster,
+      String syncedUntil,
+      String synced,
+      String sharedUntil,
+      String shared,
+      String sharedLast,
+      Optional<URI> endpoint,
+      Optional<String> ledgerKey) {}
+
   List<Map<String, Object>> toLines() {
-    List<Map<String, Object>> lines = backups.stream().map(this::lineOf).toList();
+    List<Map<String, Object>> lines =
+        backups.stream().map(this::lineOf).map(ReplyJson::fields).toList();
+    TargetFields fields =
+        new TargetFields(
+            location.name(),
+            cluster,
+            synced.time().toString(),
+            synced.digest(),
+            shared.erasures().time().toString(),
+            shared.erasures().digest(),
+            shared.lastBackup(),
+            location.endpoint(),
+            ledgerKey);
     if (!lines.isEmpty()) {
-      Map<String, Object> first = lines.get(0);
-      first.put("cluster", cluster);
-      first.put("synced_until", synced.time().toString());
-      first.put("synced", synced.digest());
-      first.put("shared_until", shared.erasures().time().toString());
-      first.put("shared", shared.erasures().digest());
-      first.put("shared_last", shared.lastBackup());
-      location.endpoint().ifPresent(endpoint -> first.put("endpoint", endpoint.toString()));
-      ledgerKey.ifPresent(key -> first.put("ledger_key", key));
+      lines.get(0).putAll(ReplyJson.fields(fields));
     }
     return lines;
   }
 
-  private Map<String, Object> lineOf(KnownBackups some) {
-    return Json.object(
-        "target", location.name(),
-        "writer", some.generation().cluster(),
-        "begin", some.generation().begin().toString(),
-        "erasures", some.generation().start().digest(),
-        "first", some.first(),
-        "last", some.last(),
-        "number", some.number());
+  private GenerationLine lineOf(KnownBackups some) {
+    return new GenerationLine(
+        location.name(),
+        some.generation().cluster(),
+        some.generation().begin().toString(),
+        some.generation().start().digest(),
+        some.first(),
+        some.last(),
+        some.number());
   }
 
-  static KnownTarget of(String id, List<?> lines) {
-    Map<?, ?> first = Reply.map(lines.get(0));
+  static KnownTarget of(String id, List<String> lines) {
+    TargetFields first = Reply.as(lines.get(0), TargetFields.class);
     return new KnownTarget(
         id,
-        new Location(Reply.text(first, "target"), field(first, "endpoint").map(URI::create)),
-        Reply.text(first, "cluster"),
-        field(first, "ledger_key"),
-        mark(first, "synced_until", "synced"),
-        new Shared(mark(first, "shared_until", "shared"), Reply.text(first, "shared_last")),
-        lines.stream().map(line -> backupsOf(Reply.map(line))).toList());
+        new Location(first.target(), first.endpoint()),
+        first.cluster(),
+        first.ledgerKey(),
+        mark(first.syncedUntil(), first.synced()),
+        new Shared(mark(first.sharedUntil(), first.shared()), first.sharedLast()),
+        lines.stream().map(line -> backupsOf(Reply.as(line, GenerationLine.class))).toList());
   }
 
-  private static KnownBackups backupsOf(Map<?, ?> line) {
+  private static KnownBackups backupsOf(GenerationLine line) {
     return new KnownBackups(
-        new Generation(Reply.text(line, "writer"), mark(line, "begin", "erasures")),
-        Reply.text(line, "first"),
-        Reply.text(line, "last"),
-        Reply.number(line, "number"));
+        new Generation(line.writer(), mark(line.begin(), line.erasures())),
+        line.first(),
+        line.last(),
+        line.number());
   }
 
-  private static ErasureMark mark(Map<?, ?> line, String time, String digest) {
-    return new ErasureMark(Instant.parse(Reply.text(line, time)), Reply.text(line, digest));
-  }
-
-  private static Optional<String> field(Map<?, ?> line, String name) {
-    return Optional.ofNullable(line.get(name)).map(Object::toString);
+  private static ErasureMark mark(String time, String digest) {
+    return new ErasureMark(Instant.parse(time), digest);
   }
 }

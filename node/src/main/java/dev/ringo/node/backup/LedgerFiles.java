@@ -3,10 +3,9 @@ package dev.ringo.node.backup;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.backup.ErasureLedger;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,8 +13,6 @@ import java.util.Optional;
  * for a backup: each writes the union of the files that it has read, and then deletes only those.
  */
 final class LedgerFiles {
-
-  private static final int MAX_ATTEMPTS = 10;
 
   private record Contents(ErasureLedger ledger, List<String> files) {}
 
@@ -50,25 +47,14 @@ final class LedgerFiles {
   }
 
   private Contents contents(boolean trustsPlain) throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        Contents contents = new Contents(new ErasureLedger(), new ArrayList<>());
-        for (String name : files.list(ErasureLedger.FOLDER)) {
-          try (InputStream file = files.store().open(name)) {
-            byte[] bytes = file.readAllBytes();
-            if (contents.ledger().addFile(name, bytes, files.encryption())) {
-              contents.files().add(name);
-            } else if (trustsPlain) {
-              contents.ledger().addFile(name, bytes, Optional.empty());
-            }
-          }
-        }
-        return contents;
-      } catch (NoSuchFileException replaced) {
-        if (attempt == MAX_ATTEMPTS) {
-          throw replaced;
-        }
+    Contents contents = new Contents(new ErasureLedger(), new ArrayList<>());
+    for (Map.Entry<String, byte[]> file : files.readAll(ErasureLedger.FOLDER).entrySet()) {
+      if (contents.ledger().addFile(file.getKey(), file.getValue(), files.encryption())) {
+        contents.files().add(file.getKey());
+      } else if (trustsPlain) {
+        contents.ledger().addFile(file.getKey(), file.getValue(), Optional.empty());
       }
     }
+    return contents;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.DomainLine;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
@@ -15,9 +16,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,12 +40,14 @@ final class Listing {
     }
   }
 
+  private record Trailer(boolean confirmed, Optional<Long> deletions) {}
+
   private final GatewayClient gateway;
-  private final Map<String, Map<?, ?>> datasets = new LinkedHashMap<>();
+  private final Map<String, PartOptions> datasets = new LinkedHashMap<>();
   private final Map<String, Expiry> expiries = new HashMap<>();
   private final Map<String, Long> deletions = new HashMap<>();
   private final Set<String> markers = new HashSet<>();
-  private final boolean isConfirmed;
+  private final Trailer trailer;
 
   /** Lists once, without retries. */
   Listing(GatewayClient gateway) throws IOException {
@@ -52,15 +56,15 @@ final class Listing {
 
   private Listing(GatewayClient gateway, String query) throws IOException {
     this.gateway = gateway;
-    isConfirmed =
-        Boolean.TRUE.equals(gateway.get(query).list("domains", this::add).get("confirmed"));
+    trailer =
+        Reply.as(gateway.get(query).list("domains", DomainLine.class, this::add), Trailer.class);
   }
 
   static Listing of(GatewayClient gateway) throws IOException {
     Retries confirmation = new Retries(CONFIRMATION_LIMIT, CONFIRMATION_LIMIT);
     while (true) {
       Listing listing = new Retries().retry(() -> new Listing(gateway));
-      if (listing.isConfirmed) {
+      if (listing.isConfirmed()) {
         return listing;
       }
       try {
@@ -78,35 +82,31 @@ final class Listing {
         .retry(
             () -> {
               Listing listing = new Listing(gateway, PATH + "&name=" + path);
-              if (!listing.isConfirmed) {
+              if (!listing.isConfirmed()) {
                 throw CommandFailure.temporary("a majority of the nodes must be reachable");
               }
               return listing;
             });
   }
 
-  private void add(Map<?, ?> line) {
-    if (PendingTargets.isMarker(Reply.text(line, "path"))) {
-      markers.add(Reply.text(line, "path"));
+  private void add(DomainLine line) {
+    if (PendingTargets.isMarker(line.path())) {
+      markers.add(line.path());
       return;
     }
-    Map<?, ?> options = new LinkedHashMap<>(line);
-    if (options.remove("expired") instanceof Number first) {
-      Set<Long> retained =
-          Reply.list(options.remove("retained")).stream()
-              .map(chunk -> Long.valueOf(chunk.toString()))
-              .collect(Collectors.toSet());
-      expiries.put(Part.identityOf(line), new Expiry(first.longValue(), retained));
-    }
-    datasets.put(Part.identityOf(line), options);
+    PartOptions options = PartOptions.of(line);
+    Set<Long> retained = Set.copyOf(line.retained().orElse(List.of()));
+    line.expired()
+        .ifPresent(first -> expiries.put(options.identity(), new Expiry(first, retained)));
+    datasets.put(options.identity(), options);
   }
 
   /** Whether the list has every domain and table that a reachable node knew. */
   boolean isConfirmed() {
-    return isConfirmed;
+    return trailer.confirmed();
   }
 
-  Collection<Map<?, ?>> datasets() {
+  Collection<PartOptions> datasets() {
     return datasets.values();
   }
 
@@ -118,8 +118,8 @@ final class Listing {
   /** Returns the creation ids of the domains. */
   Stream<String> creations() {
     return datasets().stream()
-        .filter(line -> !line.containsKey("table"))
-        .map(line -> Reply.text(line, "creation"));
+        .filter(line -> !line.table())
+        .flatMap(line -> line.creation().stream());
   }
 
   boolean has(Part part) {
@@ -147,7 +147,7 @@ final class Listing {
       long count = deletions.computeIfAbsent(part.path(), path -> deletionsOf(path, gateway));
       return IntStream.range(0, Math.toIntExact(count))
           .mapToObj(earlier -> ChunkId.of(0, name.after(earlier)).toString())
-          .anyMatch(Reply.text(part.options(), "id")::equals);
+          .anyMatch(part.options().id().orElse("")::equals);
     } catch (CommandFailure e) {
       return false;
     }
@@ -156,9 +156,11 @@ final class Listing {
   /** Returns how many domains or tables with this path are known to have been deleted. */
   static long deletionsOf(String path, GatewayClient gateway) {
     try {
-      Map<?, ?> end =
-          new Retries().retry(() -> gateway.get(PATH + "&name=" + path).list("domains", any -> {}));
-      return end.get("deletions") instanceof Number count ? count.longValue() : 0;
+      return new Retries()
+          .retry(() -> new Listing(gateway, PATH + "&name=" + path))
+          .trailer
+          .deletions()
+          .orElse(0L);
     } catch (IOException e) {
       throw CommandFailure.failed(CommandFailure.reason(e));
     }

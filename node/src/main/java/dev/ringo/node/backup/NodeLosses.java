@@ -1,12 +1,10 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.http.reply.HealthReply;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
-import java.util.List;
-import java.util.Map;
 
 /**
  * What the health of a cluster says about lost nodes and their consequences.
@@ -19,12 +17,12 @@ record NodeLosses(boolean hasAllNodes, String recoveries, String removalPaused) 
 
   static NodeLosses of(GatewayClient gateway) {
     try {
-      Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
+      HealthReply health =
+          new Retries().retry(() -> gateway.get(Paths.HEALTH).as(HealthReply.class));
       return new NodeLosses(
-          List.of().equals(health.get("unreachable"))
-              && List.of().equals(health.get("missing_nodes")),
-          Reply.text(health, "forget_version"),
-          Reply.text(health, "removal_paused"));
+          health.unreachable().isEmpty() && health.missingNodes().isEmpty(),
+          health.losses().forgetVersion().orElse(""),
+          health.removalPaused().orElse(""));
     } catch (CommandFailure e) {
       return new NodeLosses(false, "unknown", "the health is unknown: " + e.getMessage());
     }

@@ -2,7 +2,6 @@ package dev.ringo.node.backup;
 
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.ring.BuiltInTables;
 
@@ -24,11 +23,8 @@ record PendingTargets(GatewayClient gateway) {
   }
 
   void add(Location target) {
-    String create = Paths.domain(markerOf(target)) + "?create";
-    String reply = new Retries().retry(() -> gateway.post(create).text());
-    if (!reply.contains("domain already exists")) {
-      Reply.ok(reply);
-    }
+    new Retries()
+        .retry(() -> DomainRestore.create(gateway, Paths.domain(markerOf(target)) + "?create"));
   }
 
   void remove(String marker) {

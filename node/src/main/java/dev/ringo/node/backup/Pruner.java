@@ -179,7 +179,7 @@ final class Pruner {
 
     /** After a node was forgotten, missing entries may have been lost with it. */
     private boolean mayBeCompacted(Part domain) {
-      return recoveries.equals(newest.history().recoveries()) && domain.bucketQuery().isPresent();
+      return recoveries.equals(newest.history().recoveries()) && domain.isBucket();
     }
 
     private Archive source() throws IOException {

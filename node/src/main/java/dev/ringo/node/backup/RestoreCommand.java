@@ -1,6 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.DomainLine;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -8,7 +9,6 @@ import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -229,9 +229,12 @@ public final class RestoreCommand implements Callable<Integer> {
       return;
     }
     try {
-      gateway.get(Paths.DOMAINS + "?confirmed&name=" + part.path()).list("domains").stream()
-          .filter(domain -> part.path().equals(domain.get("path")))
-          .forEach(domain -> registry.putRestored(part.path(), Reply.text(domain, "creation")));
+      gateway
+          .get(Paths.DOMAINS + "?confirmed&name=" + part.path())
+          .list("domains", DomainLine.class)
+          .stream()
+          .filter(domain -> part.path().equals(domain.path()))
+          .forEach(domain -> registry.putRestored(part.path(), domain.creation()));
     } catch (CommandFailure e) {
       printNotice(
           "back up %s before you delete it, or a restore may miss its erasures: %s"

@@ -68,15 +68,15 @@ record ReusablePieces(
   }
 
   /** Returns the pieces of a domain or table in the last backup, given its fields. */
-  List<Piece> piecesOf(Map<?, ?> options) {
-    return last.getOrDefault(Part.identityOf(options), List.of()).stream()
+  List<Piece> piecesOf(PartOptions options) {
+    return last.getOrDefault(options.identity(), List.of()).stream()
         .flatMap(part -> part.pieces().stream())
         .toList();
   }
 
   /** Returns the checkpoints of a domain, each with one piece. */
-  List<Part> checkpointsOf(Map<?, ?> options) {
-    return checkpointed.getOrDefault(Part.identityOf(options), List.of());
+  List<Part> checkpointsOf(PartOptions options) {
+    return checkpointed.getOrDefault(options.identity(), List.of());
   }
 
   private static List<Part> since(ErasureMark start, List<Backup> manifests) {

@@ -8,13 +8,11 @@ import dev.ringo.node.backup.SalvageReport.Outcome;
 import dev.ringo.node.backup.SalvageSource.Replica;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -194,7 +192,7 @@ public final class SalvageCommand implements Callable<Integer> {
                       .post(
                           (info.isTable() ? Paths.TABLES : Paths.DOMAINS + "/")
                               + name
-                              + original.createQuery())
+                              + original.options().createQuery())
                       .text());
       report.notice(
           "created "
@@ -254,27 +252,8 @@ public final class SalvageCommand implements Callable<Integer> {
         .filter(it -> !chunks.containsKey(it));
   }
 
-  /** Returns a domain or table as the gateway would list it. */
   private static Part describe(ChunkInfo info, String path) {
-    return new Part(
-        Json.object(
-            "path",
-            path,
-            "id",
-            ChunkId.of(0, info.domain()).toString(),
-            "creation",
-            Long.toHexString(info.creation()),
-            "replicas",
-            info.nrepl() == ChunkInfo.ALL ? "all" : info.replicationFactor(),
-            "keycache",
-            info.keycache(),
-            "noindex",
-            info.noindex(),
-            "table",
-            info.isTable(),
-            "chunks",
-            info.partitions()),
-        List.of());
+    return new Part(PartOptions.of(info, path), List.of());
   }
 
   private ErasureLedger clusterErasures() throws IOException {

@@ -10,7 +10,6 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
@@ -19,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +29,10 @@ final class StoredIds implements AutoCloseable {
 
   /** Entries whose times are closer than this may have been written in either order. */
   private static final long MAX_SKEW_SECONDS = 60;
+
+  /** An entry without its value, or only a cursor. {@link MetadataCodec} reads the metadata. */
+  private record Line(
+      Optional<String> id, Optional<String> path, Map<String, Object> metadata, String next) {}
 
   private enum Field {
     ID,
@@ -66,24 +70,22 @@ final class StoredIds implements AutoCloseable {
                 .get(path + "?raw&versions&skip-expired&from=" + cursor)
                 .list(
                     "entries",
+                    Line.class,
                     line -> {
-                      if (line.containsKey("id")) {
-                        byte[] key = PercentEncoding.decodeText(Reply.text(line, "path"));
+                      if (line.id().isPresent()) {
+                        byte[] key = PercentEncoding.decodeText(line.path().orElseThrow());
                         add(key, describe(line));
                         keys.accept(key);
                         retries.reset();
                       }
-                      cursor = Reply.text(line, "next");
+                      cursor = line.next();
                     }));
   }
 
-  private static ObjectEntry describe(Map<?, ?> line) {
-    Metadata metadata =
-        line.get("metadata") instanceof Map<?, ?> fields
-            ? MetadataCodec.fromJson(Json.text(fields))
-            : Metadata.NONE;
+  private static ObjectEntry describe(Line line) {
+    Metadata metadata = MetadataCodec.fromJson(Json.text(line.metadata()));
     return new ObjectEntry(
-        new EntryId(Long.parseUnsignedLong(Reply.text(line, "id"), 16)), 0, 0, metadata);
+        new EntryId(Long.parseUnsignedLong(line.id().orElseThrow(), 16)), 0, 0, metadata);
   }
 
   private void add(byte[] key, ObjectEntry entry) throws IOException {

@@ -45,14 +45,14 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
   /** Creates the table with its options. Returns false if it exists. */
   private boolean create() {
     try {
-      gateway.post(path + part.createQuery()).text();
+      gateway.post(path + part.options().createQuery()).text();
       return true;
     } catch (CommandFailure e) {
       if (e.isTemporary()) {
         throw e;
       }
       // Fails unless the table exists.
-      gateway.get(path + "?size").map();
+      gateway.get(path + "?size").text();
       return false;
     }
   }

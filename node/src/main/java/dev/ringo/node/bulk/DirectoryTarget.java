@@ -1,8 +1,8 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.FileMetadata;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Connections;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,6 +25,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -35,10 +37,8 @@ import java.util.stream.Stream;
  */
 final class DirectoryTarget implements ExportTarget {
 
-  private static final String FILE = "file";
-
-  /** The field that marks the state of an export with only the newest values. */
-  private static final String NEWEST = "newest";
+  /** The record of a file that was written after the state. */
+  private record Written(String file) {}
 
   /** Number of files that are synced at the same time, which takes a tenth of the time. */
   private static final int SYNC_PARALLELISM = 8;
@@ -70,8 +70,7 @@ final class DirectoryTarget implements ExportTarget {
   /** Whether a state file exists and belongs to an export of all versions. */
   static boolean hasAllVersions(Path stateFile) {
     try (BufferedReader lines = Files.newBufferedReader(stateFile)) {
-      return Json.parse(String.valueOf(lines.readLine())) instanceof Map<?, ?> state
-          && !state.containsKey(NEWEST);
+      return !ReplyJson.read(String.valueOf(lines.readLine()), ExportState.class).newest();
     } catch (IOException e) {
       return false;
     }
@@ -92,18 +91,25 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   @Override
-  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
-    if (!state.isEmpty() && state.containsKey(NEWEST) == allVersions) {
+  public void resume(Optional<ExportState> state) throws IOException {
+    if (state.isPresent() && state.get().newest() == allVersions) {
       throw CommandFailure.failed(
           "%s has another layout: %s --all-versions to continue it, or choose another TARGET"
               .formatted(directory, allVersions ? "omit" : "add"));
     }
     Files.createDirectories(directory);
-    for (Map<?, ?> record : records) {
-      Path file = pathOf(String.valueOf(record.get(FILE)));
-      Files.deleteIfExists(file);
-      // The deletion must be durable before its record is removed.
-      added.add(file);
+    if (state.isPresent()) {
+      stateFile.readRecords(Written.class, this::undo);
+    }
+  }
+
+  private void undo(Written written) throws IOException {
+    Path file = pathOf(written.file());
+    Files.deleteIfExists(file);
+    // The deletion must be durable before its record is removed.
+    added.add(file);
+    if (added.size() >= MAX_ADDED) {
+      sync();
     }
   }
 
@@ -193,7 +199,7 @@ final class DirectoryTarget implements ExportTarget {
     // A domain's newest values need no undo, as a resumed export replaces them.
     if (allVersions || isTable) {
       for (String name : names) {
-        stateFile.record(Map.of(FILE, name));
+        stateFile.record(new Written(name));
       }
       stateFile.sync();
     }
@@ -299,7 +305,7 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   @Override
-  public Map<String, Object> sync() throws IOException {
+  public OptionalLong sync() throws IOException {
     publish();
     Set<Path> directories = new HashSet<>();
     try (Connections<Path> syncs =
@@ -313,7 +319,7 @@ final class DirectoryTarget implements ExportTarget {
       force(changed);
     }
     added.clear();
-    return allVersions ? Map.of() : Map.of(NEWEST, true);
+    return OptionalLong.empty();
   }
 
   private void addDirectories(Path file, Set<Path> directories) {

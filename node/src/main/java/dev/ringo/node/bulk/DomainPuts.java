@@ -155,7 +155,7 @@ final class DomainPuts implements Puts {
           areKeysUnused = false;
           return failure;
         }
-        List<?> reply = Reply.list(Reply.parse(line));
+        List<String> reply = Reply.strings(line);
         if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
           pending.remove(item);
           stored.item(item);
@@ -170,9 +170,9 @@ final class DomainPuts implements Puts {
     }
   }
 
-  private static CommandFailure refused(List<?> reply) {
-    String code = reply.size() > 1 ? String.valueOf(reply.get(1)) : "";
-    String message = reply.size() > 2 ? String.valueOf(reply.get(2)) : code;
+  private static CommandFailure refused(List<String> reply) {
+    String code = reply.size() > 1 ? reply.get(1) : "";
+    String message = reply.size() > 2 ? reply.get(2) : code;
     return Reply.failure(code, message, TEMPORARY.contains(code));
   }
 

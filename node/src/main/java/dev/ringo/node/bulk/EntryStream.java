@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -31,6 +30,14 @@ public final class EntryStream implements Closeable {
   private static final byte[] POSITION = "ringo-position".getBytes(StandardCharsets.US_ASCII);
 
   private static final int MAX_POSITION_BYTES = 1 << 16;
+
+  /** A cursor, the end, a failure, or the length of a value that is too long for its frame. */
+  private record Position(
+      Optional<String> next,
+      Optional<Boolean> end,
+      Optional<String> code,
+      Optional<String> message,
+      OptionalLong length) {}
 
   private final InputStream stream;
   private Optional<String> cursor = Optional.empty();
@@ -72,9 +79,9 @@ public final class EntryStream implements Closeable {
       }
       String position = new String(readValue(frame), StandardCharsets.UTF_8);
       if (Arrays.equals(frame.key(), POSITION)) {
-        Map<?, ?> fields = Reply.map(position);
-        if (fields.get("length") instanceof Number bytes) {
-          longValue = OptionalLong.of(bytes.longValue());
+        Position fields = Reply.as(position, Position.class);
+        if (fields.length().isPresent()) {
+          longValue = fields.length();
         } else if (isEnd(fields)) {
           return Optional.empty();
         }
@@ -82,22 +89,22 @@ public final class EntryStream implements Closeable {
     }
   }
 
-  private boolean isEnd(Map<?, ?> position) {
+  private boolean isEnd(Position position) {
     hasPosition = true;
-    Object next = position.get("next");
-    if (next != null) {
-      cursor = Optional.of(String.valueOf(next));
-    }
-    if (Boolean.FALSE.equals(position.get("end"))) {
-      String code = String.valueOf(position.get("code"));
+    cursor = position.next().or(() -> cursor);
+    if (!position.end().orElse(true)) {
+      String code = position.code().orElse("");
+      String message = position.message().orElse(code);
       if (code.equals("expired") || code.equals("incomplete")) {
-        throw Reply.failure(code, String.valueOf(position.get("message")), false);
+        throw Reply.failure(code, message, false);
       }
       throw CommandFailure.temporary(
-              "the gateway could not continue: " + position.get("message") + " It was at " + next)
+              "the gateway could not continue: "
+                  + message
+                  + position.next().map(next -> " It was at " + next).orElse(""))
           .withCode(code);
     }
-    return position.containsKey("end");
+    return position.end().isPresent();
   }
 
   /** Reads a value with less copying than {@code readAllBytes}. */

@@ -12,7 +12,6 @@ import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -263,22 +261,22 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void export(DomainPosition begin, Path path, ExportTarget to, StateFile state)
       throws IOException {
-    List<Map<?, ?>> before = state.read();
+    Optional<ExportState> before = state.read(ExportState.class);
     if (before.isEmpty()) {
       if (to.exists()) {
         throw CommandFailure.failed(alreadyExistsMessage());
       }
-      copy(begin, 0, to, state, List.of(Map.of()));
+      copy(begin, 0, to, state, Optional.empty());
       return;
     }
-    Map<?, ?> last = before.get(0);
-    if (!domain.equals(last.get("domain"))) {
+    ExportState last = before.get();
+    if (!domain.equals(last.domain())) {
       throw CommandFailure.failed(
           "the state belongs to the export of another domain or table: choose another"
               + " TARGET or --state");
     }
     // A state file next to its target is identified by its name.
-    String recorded = Reply.text(last, "target");
+    String recorded = last.target();
     if (!state.existingPath().equals(Optional.of(stateBeside(path)))
         && !recorded.equals(relativeTarget)
         && (Files.exists(path) || Files.exists(stateFile.resolveSibling(recorded)))) {
@@ -289,19 +287,19 @@ public final class ExportCommand implements Callable<Integer> {
     }
     if (!Files.exists(path)) {
       System.err.println("ringo export: " + target + " is missing: exporting everything again");
-      copy(begin, 0, to, state, List.of(Map.of()));
+      copy(begin, 0, to, state, Optional.empty());
       return;
     }
     // A table is written again, so its state counts no entries.
     if (tableSize.isPresent()
-        ? Reply.number(last, "entries") > 0
-        : DomainCommands.isRecreated(last.get("creation"), creation)) {
+        ? last.entries() > 0
+        : DomainCommands.isRecreated(last.creation(), creation)) {
       throw CommandFailure.failed(
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");
     }
-    DomainPosition position = DomainPosition.at(Reply.text(last, "from"));
-    copy(position, Reply.number(last, "entries"), to, state, before);
+    DomainPosition position = DomainPosition.at(last.from());
+    copy(position, last.entries(), to, state, before);
   }
 
   private ExportTarget to(Path path, StateFile state) {
@@ -333,7 +331,11 @@ public final class ExportCommand implements Callable<Integer> {
 
   /** Copies the entries from a position on to the target, which holds those before it. */
   private void copy(
-      DomainPosition begin, long before, ExportTarget to, StateFile state, List<Map<?, ?>> saved)
+      DomainPosition begin,
+      long before,
+      ExportTarget to,
+      StateFile state,
+      Optional<ExportState> saved)
       throws IOException {
     Progress progress = new Progress(Progress.Unit.ENTRIES);
     progress.begin(before, progress.isShown() ? totalEntries() : 0);
@@ -341,7 +343,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (EntrySource entries = open(begin)) {
       // If the domain does not exist, this fails before anything is written.
       Optional<Entry> entry = entries.next();
-      to.resume(saved.get(0), saved.subList(1, saved.size()));
+      to.resume(saved);
       save(begin, done, to, state);
       long savedNanos = System.nanoTime();
       for (; entry.isPresent(); entry = entries.next()) {
@@ -371,12 +373,9 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void save(DomainPosition position, long entries, ExportTarget to, StateFile state)
       throws IOException {
-    Map<String, Object> fields =
-        Json.object("domain", domain, "creation", creation, "from", position.cursor());
-    fields.put("target", relativeTarget);
-    fields.put("entries", entries);
-    fields.putAll(to.sync());
-    state.write(fields);
+    state.write(
+        new ExportState(
+            domain, creation, position.cursor(), relativeTarget, entries, to.sync(), !allVersions));
   }
 
   private long totalEntries() {

@@ -1,8 +1,8 @@
 package dev.ringo.node.bulk;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The destination of an export. */
@@ -14,8 +14,8 @@ interface ExportTarget extends AutoCloseable {
   /** Whether the target exists. An empty directory does not count. */
   boolean exists();
 
-  /** Removes the entries that were added, and recorded, after a state from {@link #sync}. */
-  void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException;
+  /** Removes the entries that were added, and recorded, after a state was saved. */
+  void resume(Optional<ExportState> state) throws IOException;
 
   /** Returns what the user must know about entries that were not exported as they are. */
   default Set<String> notices() {
@@ -24,8 +24,8 @@ interface ExportTarget extends AutoCloseable {
 
   void add(Entry entry) throws IOException;
 
-  /** Makes all entries durable. Returns the state for {@link #resume}. */
-  Map<String, Object> sync() throws IOException;
+  /** Makes all entries durable. Returns the length of the target if it is a file. */
+  OptionalLong sync() throws IOException;
 
   @Override
   void close() throws IOException;

@@ -8,7 +8,6 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.model.Codec;
 import dev.ringo.model.CodecException;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,8 +21,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A file of JSON lines, or of CSV (RFC 4180) with columns for key, value and metadata. */
 final class FileTarget implements ExportTarget {
@@ -49,8 +48,17 @@ final class FileTarget implements ExportTarget {
   }
 
   @Override
-  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
-    long bytes = state.isEmpty() ? 0 : Reply.number(state, "bytes");
+  public void resume(Optional<ExportState> state) throws IOException {
+    long bytes =
+        state.isEmpty()
+            ? 0
+            : state
+                .get()
+                .bytes()
+                .orElseThrow(
+                    () ->
+                        CommandFailure.failed(
+                            file + " was a directory in the last export: choose another TARGET"));
     channel =
         FileChannel.open(
             SymbolicLinks.refuse(file),
@@ -115,10 +123,10 @@ final class FileTarget implements ExportTarget {
   }
 
   @Override
-  public Map<String, Object> sync() throws IOException {
+  public OptionalLong sync() throws IOException {
     out.flush();
     channel.force(false);
-    return Map.of("bytes", channel.position());
+    return OptionalLong.of(channel.position());
   }
 
   @Override

@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -193,19 +191,21 @@ public final class ImportCommand implements Callable<Integer> {
 
   private void importFrom(Optional<Path> path, StateFile state) throws IOException {
     String name = path.map(Path::toString).orElse("-");
-    List<Map<?, ?>> saved = saved(state, name);
+    Optional<SavedImport> saved = saved(state, name);
     Destination destination = Destination.of(domain, gateway);
-    Object creation = saved.isEmpty() ? "" : saved.get(0).get("creation");
+    String creation = saved.map(it -> it.state().creation()).orElse("");
     boolean isRecreated = DomainCommands.isRecreated(creation, destination.creation());
     // The values of the same domain may have expired. The keys of the same table may have been
     // deleted, but a table of another cluster can look the same.
     boolean isTable = destination.isTable();
     boolean mayBeRecreated = isTable ? isRecreated : !destination.creation().equals(creation);
     boolean isGone =
-        Importer.storedItems(saved) > 0 && (isTable || mayBeRecreated) && destination.isEmpty();
+        saved.map(SavedImport::storedItems).orElse(0L) > 0
+            && (isTable || mayBeRecreated)
+            && destination.isEmpty();
     if (isGone && mayBeRecreated) {
       printNotice("is no longer in " + domain + ", which is empty: importing everything again");
-      saved = List.of();
+      saved = Optional.empty();
     } else if (isGone || isRecreated) {
       String reason =
           isGone ? "is no longer in %s, which is empty" : "was imported before %s was recreated";
@@ -219,8 +219,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
     ImportSource from = options.open(path);
     try {
-      if (!saved.isEmpty() && !resume(path, from, saved)) {
-        saved = List.of();
+      if (saved.isPresent() && !resume(path, from, saved.get())) {
+        saved = Optional.empty();
         from.close();
         from = options.open(path);
       }
@@ -249,18 +249,18 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   /** Skips the stored items. Returns false if the source or its options have changed since. */
-  private boolean resume(Optional<Path> path, ImportSource from, List<Map<?, ?>> saved)
+  private boolean resume(Optional<Path> path, ImportSource from, SavedImport saved)
       throws IOException {
-    Map<?, ?> state = saved.get(0);
-    boolean isSameFormat = from.format().equals(state.get("form"));
-    if (isSameFormat && from.resume(state)) {
+    SavedImport.State state = saved.state();
+    boolean isSameFormat = from.format().equals(state.form());
+    if (isSameFormat && from.resume(state.position())) {
       return true;
     }
     if (path.isEmpty()) {
       throw CommandFailure.failed(
-          "the input is not the one that was imported up to " + state.get("last"));
+          "the input is not the one that was imported up to " + state.position().last());
     }
-    if (Importer.storedItems(saved) > 0) {
+    if (saved.storedItems() > 0) {
       printNotice(
           (isSameFormat ? "has changed" : "is read with other options")
               + " since its last import: importing everything again; the earlier entries are kept");
@@ -272,21 +272,21 @@ public final class ImportCommand implements Callable<Integer> {
     spec.commandLine().getErr().printf("ringo import: %s %s%n", source, notice);
   }
 
-  /** Reads the state file. Returns an empty list if the import has stored nothing. */
-  private List<Map<?, ?>> saved(StateFile state, String name) {
-    List<Map<?, ?>> saved = state.read();
+  /** Reads the state file. Returns empty if the import has stored nothing. */
+  private Optional<SavedImport> saved(StateFile state, String name) throws IOException {
+    Optional<SavedImport> saved = SavedImport.in(state);
     if (saved.isEmpty()) {
       return saved;
     }
-    Map<?, ?> first = saved.get(0);
-    if (domain.equals(first.get("domain")) && name.equals(first.get("source"))) {
+    SavedImport.State first = saved.get().state();
+    if (domain.equals(first.domain()) && name.equals(first.source())) {
       return saved;
     }
-    if (Importer.storedItems(saved) == 0) {
-      return List.of();
+    if (saved.get().storedItems() == 0) {
+      return Optional.empty();
     }
     throw CommandFailure.failed(
         "the state belongs to the import of %s into %s: choose another --state"
-            .formatted(first.get("source"), first.get("domain")));
+            .formatted(first.source(), first.domain()));
   }
 }

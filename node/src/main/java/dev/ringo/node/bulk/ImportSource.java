@@ -1,15 +1,15 @@
 package dev.ringo.node.bulk;
 
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 
 /** The items of an import, in the same order on every run. */
 abstract class ImportSource implements Closeable {
+
+  /** The number of items read, the name of the last, and the digests without and with it. */
+  record Position(long read, String last, String before, String digest) {}
 
   private long items;
   private String last = "";
@@ -40,25 +40,23 @@ abstract class ImportSource implements Closeable {
   }
 
   /** Returns the position after the last item, for {@link #resume}. */
-  final Map<String, Object> position() {
-    return Json.object("read", items, "last", last, "before", previousDigest, "digest", digest);
+  final Position position() {
+    return new Position(items, last, previousDigest, digest);
   }
 
   /** Skips the items before a position. Returns false if they have changed. */
-  final boolean resume(Map<?, ?> position) throws IOException {
+  final boolean resume(Position position) throws IOException {
     try {
-      for (long remaining = Reply.number(position, "read");
-          remaining > 0 && next().isPresent();
-          remaining--) {
+      for (long remaining = position.read(); remaining > 0 && next().isPresent(); remaining--) {
         // The item is stored already.
       }
     } catch (CommandFailure e) {
       return false;
     }
-    if (digest.equals(position.get("digest"))) {
+    if (digest.equals(position.digest())) {
       return true;
     }
-    if (newest.isEmpty() || !previousDigest.equals(position.get("before"))) {
+    if (newest.isEmpty() || !previousDigest.equals(position.before())) {
       return false;
     }
     // The line was being written when it was read.

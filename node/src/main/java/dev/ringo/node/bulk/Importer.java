@@ -1,9 +1,8 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.bulk.SavedImport.Step;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,10 +20,6 @@ final class Importer {
   private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
 
   private static final long LONG_AGO = 1;
-  private static final String IMPORT = "import";
-  private static final String OK = "ok";
-  private static final String SENT = "sent";
-  private static final String CONTENTS = "contents";
 
   private final String domain;
   private final String creation;
@@ -47,7 +42,7 @@ final class Importer {
   private long savedNanos = System.nanoTime();
 
   /** The position before the first item, until the first request writes it to the state file. */
-  private Map<String, Object> beginning = Map.of();
+  private Optional<ImportSource.Position> beginning = Optional.empty();
 
   private long changed;
   private long skipped;
@@ -59,43 +54,34 @@ final class Importer {
       ImportSource source,
       StateFile state,
       DuplicateCheck duplicates,
-      List<? extends Map<?, ?>> saved) {
+      Optional<SavedImport> saved) {
     this.domain = destination.name();
     this.creation = destination.creation();
     this.sourceName = sourceName;
     this.source = source;
     this.state = state;
     this.duplicates = duplicates;
-    Object savedId = saved.isEmpty() ? null : saved.get(0).get(IMPORT);
-    this.importId = savedId == null ? UUID.randomUUID().toString() : savedId.toString();
+    this.importId = saved.map(it -> it.state().id()).orElseGet(() -> UUID.randomUUID().toString());
     this.puts = destination.puts(importId, this::stored);
     this.progress = new Progress(Progress.Unit.BYTES);
     this.begin = source.done();
-    this.before = storedItems(saved);
+    this.before = saved.map(SavedImport::storedItems).orElse(0L);
     this.done = before;
     if (saved.isEmpty()) {
-      beginning = source.position();
+      beginning = Optional.of(source.position());
     } else {
-      readRecords(saved.subList(1, saved.size()));
+      readRecords(saved.get().steps());
     }
   }
 
-  /** Returns the number of stored items in a state file. */
-  static long storedItems(List<? extends Map<?, ?>> saved) {
-    return saved.isEmpty()
-        ? 0
-        : Reply.number(saved.get(0), "items")
-            + saved.stream().filter(record -> record.containsKey(OK)).count();
-  }
-
-  private void readRecords(List<? extends Map<?, ?>> records) {
+  private void readRecords(List<Step> records) {
     long sent = 0;
-    for (Map<?, ?> record : records) {
-      if (record.containsKey(OK)) {
-        storedBefore.put(String.valueOf(record.get(OK)), String.valueOf(record.get(CONTENTS)));
-      } else if (record.containsKey(SENT)) {
+    for (Step record : records) {
+      if (record.ok().isPresent()) {
+        storedBefore.put(record.ok().get(), record.contents().orElse(""));
+      } else if (record.sent().isPresent()) {
         // The items may have been stored by the first of several attempts.
-        long time = Reply.number(record, SENT);
+        long time = record.sent().getAsLong();
         puts.expectRepetitions();
         sent = sent == 0 ? time : Math.min(sent, time);
       }
@@ -172,22 +158,22 @@ final class Importer {
 
   private void skip(Item item) throws IOException {
     skipped++;
-    if (!beginning.isEmpty() && batch.isEmpty()) {
+    if (beginning.isPresent() && batch.isEmpty()) {
       // No state is written yet, so a run that is interrupted here still looks like a lost one.
-      beginning = source.position();
+      beginning = Optional.of(source.position());
       done++;
       progress.update(source.done());
     } else {
       // Marks the following items as doubtful, in case the run is interrupted.
       createState();
-      state.record(Map.of(SENT, LONG_AGO));
+      state.record(Step.sentAt(LONG_AGO));
       stored(item);
     }
   }
 
   private void createState() throws IOException {
-    if (!beginning.isEmpty()) {
-      write(beginning);
+    if (beginning.isPresent()) {
+      write(beginning.get());
     }
   }
 
@@ -204,14 +190,14 @@ final class Importer {
   /** Records the send time of the request in flight, or 0 if there is none. */
   private void recordSent(long time) throws IOException {
     createState();
-    state.record(Map.of(SENT, time));
+    state.record(Step.sentAt(time));
     if (time > 0) {
       state.sync();
     }
   }
 
   private void stored(Item item) throws IOException {
-    state.record(Map.of(OK, item.name(), CONTENTS, item.digest(domain, importId)));
+    state.record(Step.stored(item.name(), item.digest(domain, importId)));
     done++;
     progress.update(source.done());
   }
@@ -223,14 +209,11 @@ final class Importer {
     }
   }
 
-  private void write(Map<String, Object> position) throws IOException {
-    beginning = Map.of();
-    Map<String, Object> fields =
-        Json.object("domain", domain, "creation", creation, "source", sourceName, IMPORT, importId);
-    fields.put("form", source.format());
-    fields.put("items", done);
-    fields.putAll(position);
-    state.write(fields);
+  private void write(ImportSource.Position position) throws IOException {
+    beginning = Optional.empty();
+    state.write(
+        new SavedImport.State(
+            domain, creation, sourceName, importId, source.format(), done, position));
     savedNanos = System.nanoTime();
   }
 

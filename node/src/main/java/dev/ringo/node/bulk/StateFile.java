@@ -1,19 +1,22 @@
 package dev.ringo.node.bulk;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.ringo.format.file.Disk;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.Request;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The progress of an export or import: a line with the state, and records of later steps. */
@@ -32,37 +35,68 @@ final class StateFile implements AutoCloseable {
     return file.filter(Files::exists);
   }
 
-  /** Reads the state and its records. Returns an empty list if the file does not exist. */
-  List<Map<?, ?>> read() {
-    List<Map<?, ?>> lines = new ArrayList<>();
+  /** Reads the state. Returns empty if the file does not exist or is empty. */
+  <T> Optional<T> read(Class<T> type) {
     if (existingPath().isEmpty()) {
-      return lines;
+      return Optional.empty();
     }
     try (FileChannel channel =
-        FileChannel.open(file.get(), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-      byte[] bytes = Files.readAllBytes(file.get());
-      int end = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf('\n') + 1;
-      for (String line : new String(bytes, 0, end, StandardCharsets.UTF_8).lines().toList()) {
-        if (!(Json.parse(line) instanceof Map<?, ?> fields)) {
-          throw new IOException("no object");
-        }
-        lines.add(fields);
+            FileChannel.open(
+                file.get(),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS);
+        BufferedReader lines = lines()) {
+      if (channel.size() == 0) {
+        return Optional.empty();
       }
-      if (bytes.length > 0 && (lines.isEmpty() || !lines.get(0).containsKey("domain"))) {
-        throw new IOException("no domain");
-      }
+      T state = ReplyJson.read(lines.readLine(), type);
       // An incomplete last line was being written when the program was killed.
-      channel.truncate(end);
-      return lines;
+      channel.truncate(endOfLastLine(channel));
+      return Optional.of(state);
     } catch (IOException e) {
-      throw CommandFailure.failed(
-          "%s is not a state of this command (%s): choose another --state"
-              .formatted(file.get(), e.getMessage()));
+      throw foreign(e);
     }
   }
 
+  private static long endOfLastLine(FileChannel channel) throws IOException {
+    ByteBuffer last = ByteBuffer.allocate(1);
+    for (long end = channel.size(); end > 0; end--) {
+      if (channel.read(last.clear(), end - 1) == 1 && last.get(0) == '\n') {
+        return end;
+      }
+    }
+    throw new IOException("no complete line");
+  }
+
+  /** Reads the records one at a time, after {@link #read} has found a state. */
+  <T> void readRecords(Class<T> type, Request.LineReader<T> each) throws IOException {
+    try (BufferedReader lines = lines()) {
+      lines.readLine();
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        each.read(ReplyJson.read(line, type));
+      }
+    } catch (JsonProcessingException e) {
+      throw foreign(e);
+    }
+  }
+
+  /** Tolerates a character that was written only in part. */
+  private BufferedReader lines() throws IOException {
+    return new BufferedReader(
+        new InputStreamReader(Files.newInputStream(file.orElseThrow()), StandardCharsets.UTF_8));
+  }
+
+  private CommandFailure foreign(IOException cause) {
+    String reason =
+        cause instanceof JsonProcessingException ? "other contents" : cause.getMessage();
+    return CommandFailure.failed(
+        "%s is not a state of this command (%s): choose another --state"
+            .formatted(file.orElseThrow(), reason));
+  }
+
   /** Replaces the state durably, and removes the records. */
-  void write(Map<String, ?> state) throws IOException {
+  void write(Record state) throws IOException {
     close();
     if (file.isPresent()) {
       Disk.replace(file.get(), (Json.text(state) + '\n').getBytes(StandardCharsets.UTF_8));
@@ -77,7 +111,7 @@ final class StateFile implements AutoCloseable {
   }
 
   /** Appends a record. A crash of the machine may lose it before the next {@link #sync}. */
-  void record(Map<String, ?> record) throws IOException {
+  void record(Record record) throws IOException {
     if (file.isEmpty()) {
       return;
     }

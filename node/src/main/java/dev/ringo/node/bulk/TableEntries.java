@@ -12,7 +12,6 @@ import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -22,6 +21,15 @@ import java.util.OptionalLong;
  */
 public final class TableEntries implements EntrySource {
 
+  /** An entry as the gateway lists it, with its value in base64. */
+  public record Line(String path, long version, String value) {
+    public byte[] bytes() {
+      return Base64.getDecoder().decode(value);
+    }
+  }
+
+  private record Size(long size) {}
+
   private final BufferedReader lines;
 
   /** Returns the number of entries of a table, or empty if there is no table of this name. */
@@ -30,8 +38,8 @@ public final class TableEntries implements EntrySource {
         .retry(
             () -> {
               try {
-                Map<?, ?> size = gateway.get(Paths.table(name) + "?size").map();
-                return OptionalLong.of(Reply.number(size, "size"));
+                return OptionalLong.of(
+                    gateway.get(Paths.table(name) + "?size").as(Size.class).size());
               } catch (CommandFailure e) {
                 if (e.isTemporary()) {
                   throw e;
@@ -52,14 +60,14 @@ public final class TableEntries implements EntrySource {
     if (line == null) {
       throw CommandFailure.temporary("the list of entries was truncated");
     }
-    Map<?, ?> fields = Reply.map(line);
-    if (fields.containsKey("end")) {
+    if (Reply.as(line, Reply.End.class).end().isPresent()) {
       Reply.requireEnd("list of entries", line);
       return Optional.empty();
     }
-    byte[] key = PercentEncoding.decodeText(String.valueOf(fields.get("path")));
-    byte[] value = Base64.getDecoder().decode(String.valueOf(fields.get("value")));
-    EntryId version = new EntryId(Reply.number(fields, "version"));
+    Line entry = Reply.as(line, Line.class);
+    byte[] key = PercentEncoding.decodeText(entry.path());
+    byte[] value = entry.bytes();
+    EntryId version = new EntryId(entry.version());
     byte[] head = Frame.beforeValue(version, 0, key, value.length, Frame.crcOf(value));
     return Optional.of(
         new Entry(head, version, key, value.length, new ByteArrayInputStream(value)));

@@ -3,8 +3,10 @@ package dev.ringo.node.cli;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.http.reply.ReplyJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -52,5 +54,10 @@ public final class Json {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Writes a record by the rules of {@link ReplyJson}. */
+  public static String text(Record value) {
+    return new String(ReplyJson.write(value), StandardCharsets.UTF_8);
   }
 }

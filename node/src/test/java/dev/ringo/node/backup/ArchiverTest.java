@@ -66,7 +66,7 @@ final class ArchiverTest {
   }
 
   private Backup.Part collected(Map<String, Object> listed) throws IOException {
-    Backup.Part part = archiver.known(listed);
+    Backup.Part part = archiver.known(FakeCluster.options(listed));
     archiver.complete(part, Expiry.NONE);
     return part;
   }
@@ -121,7 +121,8 @@ final class ArchiverTest {
         "GET /mon/data/d?raw&from=1:1", exchange -> FakeGateway.answer(exchange, 200, later));
     for (int chunks : List.of(1, 2)) {
       Backup.Part part =
-          archiver.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
+          archiver.known(
+              FakeCluster.options(Json.object("path", "d", "creation", "c1", "chunks", chunks)));
       assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessage("damaged (at 0:3)");
       assertThat(part.pieces())
           .extracting(Backup.Piece::entries, Backup.Piece::next)
@@ -177,7 +178,7 @@ final class ArchiverTest {
           FakeGateway.answer(get, 200, new Entries().end("1:1").bytes());
         });
     Map<String, Object> bucket =
-        Json.object("path", "d", "chunks", 2, Backup.RETENTION_FIELD, Map.of("bucket", "used:1"));
+        Json.object("path", "d", "chunks", 2, "rules", Map.of("bucket", "used:1"));
     assertThat(collected(bucket).entries()).isOne();
   }
 
@@ -192,7 +193,7 @@ final class ArchiverTest {
     reply("0:2", Arrays.copyOf(withBlob, 1000));
     reply("0:2&limit=1", new Entries().entry("b", "2").end("0:3").bytes());
     reply("0:4", new Entries().entry("d", "4").end("0:5").bytes());
-    Backup.Part part = archiver.known(DOMAIN);
+    Backup.Part part = archiver.known(FakeCluster.options(DOMAIN));
     assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessage("lost (at 0:1, 0:3)");
     StringBuilder keys = new StringBuilder();
     BackupEntries.forEach(archive, part.pieces(), entry -> keys.append((char) entry.key()[0]));

@@ -7,6 +7,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
@@ -68,7 +69,11 @@ final class BackupCommandsTest {
           String end =
               "{\"end\":true,\"time\":\"%s\"}\n"
                   .formatted(Instant.now().truncatedTo(ChronoUnit.SECONDS));
-          FakeGateway.answer(exchange, 200, (lines + end).getBytes(StandardCharsets.UTF_8));
+          FakeGateway.answer(
+              exchange,
+              200,
+              ((lines.isEmpty() ? "" : FakeReplies.erasure(lines) + "\n") + end)
+                  .getBytes(StandardCharsets.UTF_8));
         });
   }
 
@@ -260,7 +265,7 @@ final class BackupCommandsTest {
     backUpTwo();
     for (String name : List.of("d", "copy")) {
       String path = "POST /mon/data/" + name;
-      gateway.on(path + "?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+      gateway.on(path + "?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
       gateway.on(path + "?restore", 200, "{\"end\":true}");
     }
     gateway.on("POST /mon/retention/d?keep=90d", 200, "{}");
@@ -270,7 +275,7 @@ final class BackupCommandsTest {
     assertThat(run("restore", "--url", gateway.url()).code()).isZero();
     assertThat(gateway.requests())
         .containsSubsequence(
-            "POST /mon/data/d?create",
+            "POST /mon/data/d?create&replicas=3",
             "POST /mon/retention/d?keep=90d",
             "POST /mon/retention/d?hold=a",
             "POST /mon/data/d?restore");
@@ -286,7 +291,7 @@ final class BackupCommandsTest {
     backup(2);
     // Another cluster has no record of the erasure.
     erasures("");
-    gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    gateway.on("POST /mon/data/copy?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
     ByteArrayOutputStream put = new ByteArrayOutputStream();
     gateway.on(
         "POST /mon/data/copy?restore",
@@ -471,7 +476,7 @@ final class BackupCommandsTest {
     CommandRun listed = run("backups");
     assertThat(listed.out()).contains("\"entries\":2");
     assertThat(listed.err()).contains(newest.getFileName() + " is damaged");
-    gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    gateway.on("POST /mon/data/copy?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
     String first = files("backups").get(0).getFileName().toString().replaceFirst("Z.*", "Z");
     CommandRun restored =
@@ -491,7 +496,7 @@ final class BackupCommandsTest {
     entries("0:5", "0:6", "d");
     backup(1);
     assertThat(cluster.known()).contains("\"number\":2");
-    gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    gateway.on("POST /mon/data/copy?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
     assertThat(run("restore", "d", "--as", "copy", "--url", gateway.url()).out())
         .contains("\"entries\":4");
@@ -550,5 +555,17 @@ final class BackupCommandsTest {
     }
     assertThat(run("verify-backup").err()).contains("--key-file");
     assertThat(run("verify-backup", "--key-file", key.toString()).code()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
+  void aManifestHasTheOptionsAndTheRetentionPolicyOfADomain() throws IOException {
+    backUpTwo();
+    assertThat(Files.readAllLines(files("backups").get(0)).get(1))
+        .isEqualToIgnoringWhitespace(
+            """
+            {"domain":"d","path":"d","id":"%s","creation":"c1","replicas":3,"keycache":false,
+             "noindex":false,"chunks":1,"rules":{"keep":"90d","holds":["a"]}}
+            """
+                .formatted(FakeCluster.idOf("d")));
   }
 }

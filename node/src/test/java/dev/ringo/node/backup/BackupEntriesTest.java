@@ -109,7 +109,7 @@ final class BackupEntriesTest {
     Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST);
     archive.checkpoint(
         new Generation("cluster", ErasureMark.unknown(Instant.EPOCH)),
-        new Backup.Part(Map.of("path", "d"), List.of(forged)));
+        new Backup.Part(FakeCluster.options(Map.of("path", "d")), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
     assertThat(victim).exists();
   }

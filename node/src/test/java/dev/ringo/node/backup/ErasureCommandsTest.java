@@ -2,14 +2,15 @@ package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.remote.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,15 +24,16 @@ final class ErasureCommandsTest {
 
   private static final String BACKUPS =
       """
-      [{"target":"/b","begin":"2026-05-01T00:00:00Z","first":"2026-05-01T00:00:00Z",
+      [{"target":"/b","writer":"","begin":"2026-05-01T00:00:00Z","first":"2026-05-01T00:00:00Z",
         "last":"2026-06-01T12:00:00Z","number":3,"erasures":"%s",
+        "cluster":"","synced":"","shared":"","shared_last":"",
         "synced_until":"1970-01-01T00:00:00Z","shared_until":"1970-01-01T00:00:00Z"},
-       {"target":"/b","begin":"2026-06-02T00:00:00Z","first":"2026-06-02T00:00:00Z",
+       {"target":"/b","writer":"","begin":"2026-06-02T00:00:00Z","first":"2026-06-02T00:00:00Z",
         "last":"2026-06-02T00:00:00Z","number":1,"erasures":"%s"}]
       """
           .formatted(
               ErasureMark.of(List.of()).digest(),
-              ErasureMark.of(List.of(Reply.map(ERASURE.formatted("")))).digest());
+              ErasureMark.of(List.of(Reply.as(ERASURE.formatted(""), ErasureLine.class))).digest());
 
   private static final String OLD =
       "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total (not synced: a restore can bring them back)";
@@ -45,12 +47,18 @@ final class ErasureCommandsTest {
         .on(
             "GET /mon/table/ringo.backups",
             200,
-            "{\"path\":\"p\",\"value\":\"" + value + "\"}\n{\"end\":true}\n")
+            "{\"path\":\"p\",\"version\":1,\"value\":\"" + value + "\"}\n{\"end\":true}\n")
         .on("GET /mon/data", 200, "{\"end\":true}\n")
         .on("GET /mon/data?confirmed&name=ringo.backups", 200, "{\"end\":true}\n")
         .on("GET /mon/data?confirmed", 200, "{\"end\":true,\"confirmed\":true}\n")
-        .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
-        .on("GET /mon/erasures", 200, ERASURE.formatted("") + "\n{\"end\":true,\"erasures\":1}\n")
+        .on(
+            "GET /mon/ring/health",
+            200,
+            FakeReplies.health("{\"unreachable\":[],\"missing_nodes\":[]}"))
+        .on(
+            "GET /mon/erasures",
+            200,
+            ERASURE.formatted("") + "\n{\"end\":true,\"time\":\"2026-06-03T00:00:00Z\"}\n")
         .on("DELETE /mon/data/d/k", 200, ERASURE.formatted(",\"values\":2"));
   }
 
@@ -98,21 +106,25 @@ final class ErasureCommandsTest {
   @Test
   void backupsAreUnknownAfterNodesWereForgotten() {
     gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
-    gateway.on("GET /mon/ring/health", 200, "{\"forget_version\":\"1\"}");
+    gateway.on("GET /mon/ring/health", 200, FakeReplies.health("{\"forget_version\":\"1\"}"));
     assertThat(run("erase d k")).contains("unknown", "--confirm-targets");
     assertThat(run("erasures")).contains("unknown").doesNotContain("none");
   }
 
   @Test
   void backupsAreUnknownWhileANodeIsMissing() {
-    gateway.on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[{}]}");
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        FakeReplies.health(
+            "{\"unreachable\":[],\"missing_nodes\":[{\"node\":\"n\",\"since\":\"\"}]}"));
     assertThat(run("erasures")).contains("unknown");
   }
 
   @Test
   void aBackupWithAFastClockDoesNotVouchForALaterErasure() {
-    Map<?, ?> erasure = Reply.map(ERASURE.formatted(""));
-    List<Map<?, ?>> all = List.of(erasure);
+    ErasureLine erasure = Reply.as(ERASURE.formatted(""), ErasureLine.class);
+    List<ErasureLine> all = List.of(erasure);
     Instant future = Instant.parse("2100-01-01T00:00:00Z");
     assertThat(ErasureMark.of(future, List.of()).among(all).test(erasure)).isFalse();
     assertThat(ErasureMark.of(future, all).among(all).test(erasure)).isTrue();

@@ -2,7 +2,9 @@ package dev.ringo.node.backup;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
@@ -35,7 +37,10 @@ final class FakeCluster {
     String noTable = "{\"code\":\"no-such-table\",\"message\":\"\"}";
     gateway
         .on("GET /alive", 200, "\"alive\"")
-        .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
+        .on(
+            "GET /mon/ring/health",
+            200,
+            FakeReplies.health("{\"unreachable\":[],\"missing_nodes\":[]}"))
         .on("GET /mon/tokens?backup", 404, noTable)
         .on("GET " + TABLE, 404, noTable)
         .on(RECORD, this::record)
@@ -68,7 +73,9 @@ final class FakeCluster {
     byte[] value = exchange.getRequestBody().readAllBytes();
     known = key.equals(ID) ? new String(value, StandardCharsets.UTF_8) : known;
     String line =
-        Json.text(Json.object("path", key, "value", Base64.getEncoder().encodeToString(value)));
+        Json.text(
+            Json.object(
+                "path", key, "version", 1, "value", Base64.getEncoder().encodeToString(value)));
     lines.put(key, line + "\n");
     startFrom(snapshot());
     FakeGateway.answer(exchange, 200, "{}".getBytes(StandardCharsets.UTF_8));
@@ -79,7 +86,8 @@ final class FakeCluster {
     return known;
   }
 
-  void list(String lines) {
+  void list(String partial) {
+    String lines = FakeReplies.domains(partial);
     gateway
         .on("GET /mon/data", 200, lines)
         .on(
@@ -96,5 +104,9 @@ final class FakeCluster {
   /** Adds a tombstone for the first domain or table with a name. */
   void delete(String name) {
     gateway.on("GET /mon/data?confirmed&name=" + name, 200, "{\"end\":true,\"deletions\":1}\n");
+  }
+
+  static PartOptions options(Map<String, Object> fields) {
+    return Reply.as(Json.text(fields), PartOptions.class);
   }
 }

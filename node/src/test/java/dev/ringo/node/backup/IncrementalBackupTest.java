@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainPosition;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +42,7 @@ final class IncrementalBackupTest {
   private FakeCluster cluster;
 
   private static Map<String, Object> domain(int number, int chunks) {
-    return Json.object("path", "d" + number, "creation", "c1", "chunks", chunks);
+    return Json.object("path", "d" + number, "id", "AA", "creation", "c1", "chunks", chunks);
   }
 
   private static List<Piece> pieces(int chunks) {
@@ -74,7 +74,7 @@ final class IncrementalBackupTest {
       withEnds.append(Json.text(line)).append('\n');
     }
     cluster.list(plain + "{\"end\":true}\n");
-    gateway.on("GET /mon/data?ends", 200, withEnds + "{\"end\":true}\n");
+    gateway.on("GET /mon/data?ends", 200, FakeReplies.domains(withEnds + "{\"end\":true}\n"));
   }
 
   private int requestsOfBackup() {
@@ -89,7 +89,7 @@ final class IncrementalBackupTest {
   void onlyChangedDomainsCostRequests(int domains, int chunks) throws IOException {
     List<Part> parts =
         IntStream.range(0, domains)
-            .mapToObj(i -> new Part(domain(i, chunks), pieces(chunks)))
+            .mapToObj(i -> new Part(FakeCluster.options(domain(i, chunks)), pieces(chunks)))
             .toList();
     try (Archive archive = new Archive(new DirectoryStore(directory), Optional.empty())) {
       archive.lock();
@@ -113,7 +113,7 @@ final class IncrementalBackupTest {
       Backup last = archive.last().orElseThrow();
       assertThat(archive.store().list("objects")).hasSize(2);
       assertThat(last.pieces()).hasSize(domains * chunks + 1);
-      assertThat(last.parts().get(domains - 1).retentionQueries(Set.of()))
+      assertThat(last.parts().get(domains - 1).policy().queries(SavedPolicy.NONE))
           .containsExactly("?keep=90d");
     }
   }
@@ -132,7 +132,7 @@ final class IncrementalBackupTest {
                   calls.add(method.getName() + Arrays.toString(arguments));
                   return method.invoke(files, arguments);
                 });
-    Part part = new Part(domain(0, 1), pieces(1));
+    Part part = new Part(FakeCluster.options(domain(0, 1)), pieces(1));
     try (Archive archive = new Archive(counting, Optional.empty())) {
       archive.lock();
       for (int i = 0; i < backups; i++) {

@@ -8,6 +8,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.objects.Attributes;
@@ -56,9 +57,9 @@ final class RestoreCommandTest {
     health("", "");
     list(FakeCluster.idOf("t"));
     for (String name : new String[] {"d", "e"}) {
-      gateway.on("GET /mon/retention/" + name, 200, "{}");
+      gateway.on("GET /mon/retention/" + name, 200, "{\"expired\":0}");
       entry(name, "old");
-      gateway.on("POST /mon/data/" + name + "?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+      gateway.on("POST /mon/data/" + name + "?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
       gateway.on("POST /mon/data/" + name + "?restore", 200, "{\"end\":true}");
     }
     gateway.on(
@@ -69,7 +70,7 @@ final class RestoreCommandTest {
         {"path":"b","value":"MQ==","version":2}
         {"end":true}
         """);
-    gateway.on("POST /mon/table/t?create&partitions=1", 200, "{}");
+    gateway.on("POST /mon/table/t?create&replicas=3&partitions=1", 200, "{}");
     gateway.on("PUT /mon/table/t/a", exchange -> set("a", exchange));
     gateway.on("PUT /mon/table/t/b", exchange -> set("b", exchange));
     assertThat(run("backup").code()).isZero();
@@ -89,7 +90,7 @@ final class RestoreCommandTest {
 
   private void health(String away, String missing) {
     String health = "{\"unreachable\":[%s],\"missing_nodes\":[%s]}".formatted(away, missing);
-    gateway.on("GET /mon/ring/health", 200, health);
+    gateway.on("GET /mon/ring/health", 200, FakeReplies.health(health));
   }
 
   /** Lists only the domain {@code e}, which has no new entries. */
@@ -145,11 +146,11 @@ final class RestoreCommandTest {
 
   @Test
   void aDomainWithNewerValuesDoesNotHoldUpTheOthers() {
-    gateway.on("POST /mon/data/d?create", 200, "[\"error\",\"domain already exists\"]");
+    gateway.on("POST /mon/data/d?create&replicas=3", 200, "[\"error\",\"domain already exists\"]");
     gateway.on(
         "GET /mon/domains/domain?detail&name=d",
         200,
-        "[{\"chunk\":0,\"last\":1,\"num_entries\":1}]");
+        FakeReplies.replicas("{\"chunk\":0,\"last\":1,\"num_entries\":1}"));
     read("d?raw&from=0:1&skip-expired", new Entries().entry("newer", "value").end("0:2"));
     CommandRun run = run("restore");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
@@ -183,7 +184,7 @@ final class RestoreCommandTest {
         {"end":true}
         """);
     Stream.of("d", "e", "t").forEach(cluster::delete);
-    gateway.on("POST /mon/table/t?create&partitions=2", 200, "{}");
+    gateway.on("POST /mon/table/t?create&replicas=3&partitions=2", 200, "{}");
     gateway.on("PUT /mon/table/t/d", exchange -> set("d", exchange));
     gateway.on("GET /mon/table/t", 200, lines("1", "d", "a", "b"));
     assertThat(keptAfterBackup()).isEqualTo(1);
@@ -271,7 +272,7 @@ final class RestoreCommandTest {
   @Test
   void aDomainThatIsNotListedWhileNodesAreMissingStaysInTheBackup() {
     listOnlyE();
-    health("", "{\"node\":\"n\"}");
+    health("", "{\"node\":\"n\",\"since\":\"\"}");
     CommandRun backup = run("backup", "--keep", "1");
     assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
     assertThat(backup.err()).contains("d: it is not listed", "t: it is not listed");
@@ -300,7 +301,10 @@ final class RestoreCommandTest {
 
   @Test
   void nothingIsPrunedWhileTheClusterHasPausedRemovals() {
-    gateway.on("GET /mon/ring/health", 200, "{\"removal_paused\":\"the clock jumped\"}");
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        FakeReplies.health("{\"removal_paused\":\"the clock jumped\"}"));
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     health("", "");
     assertThat(keptAfterBackup("--full")).isEqualTo(1);
@@ -424,7 +428,7 @@ final class RestoreCommandTest {
         "GET /mon/erasures",
         200,
         """
-        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"}
+        {"id":"%s","domain":"d","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"}
         {"end":true,"time":"2026-12-21T00:00:00Z"}
         """
             .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8))));
@@ -446,7 +450,7 @@ final class RestoreCommandTest {
     String end = "{\"end\":true}\n";
     cluster.list(domain("d").replace("c1", "c2") + end);
     erase(0xc2, "old");
-    gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    gateway.on("POST /mon/data/copy?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
     CommandRun undecided = run("restore", "d", "--as", "copy");
     assertThat(undecided.code()).isEqualTo(ExitCode.FAILED);
@@ -460,7 +464,7 @@ final class RestoreCommandTest {
     assertThat(run("backup").code()).isZero();
     // Another cluster knows neither the domain nor the erasure.
     cluster.list(end);
-    gateway.on("GET /mon/erasures", 200, end);
+    gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:00Z\"}\n");
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 0 entries");
   }
 
@@ -496,7 +500,8 @@ final class RestoreCommandTest {
     gateway.on(
         "DELETE /mon/data/d/old",
         200,
-        "{\"time\":\"2026-12-21T00:00:00Z\",\"done\":[],\"working\":[],\"unreachable\":[]}");
+        FakeReplies.erasure(
+            "{\"time\":\"2026-12-21T00:00:00Z\",\"done\":[],\"working\":[],\"unreachable\":[]}"));
     assertThat(CommandRun.of("erase", "d", "old", "--url", gateway.url()).code()).isZero();
     assertThat(sync().err()).contains("--take-over");
     assertThat(run("backup", "--full", "--keep", "1").code()).isEqualTo(ExitCode.FAILED);
@@ -572,8 +577,10 @@ final class RestoreCommandTest {
     read(
         "d?raw&from=0:1", new Entries().entry("a", "1").entry("b", "2").entry("c", "3").end("0:4"));
     assertThat(run("backup", "--full").code()).isZero();
-    gateway.on("POST /mon/data/d?create", 200, "[\"error\",\"domain already exists\"]");
-    String replicas = "[{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}]".formatted(keys.length);
+    gateway.on("POST /mon/data/d?create&replicas=3", 200, "[\"error\",\"domain already exists\"]");
+    String replicas =
+        FakeReplies.replicas(
+            "{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}".formatted(keys.length));
     gateway.on("GET /mon/domains/domain?detail&name=d", 200, replicas);
     Entries entries = new Entries();
     Stream.of(keys).forEach(key -> entries.entry(key, "1"));
@@ -593,9 +600,9 @@ final class RestoreCommandTest {
 
   @Test
   void anEmptyDomainKeepsItsOwnRetention() {
-    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"1d\",\"holds\":[\"a\"]}");
+    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"1d\",\"expired\":0,\"holds\":[\"a\"]}");
     restoredInPart();
-    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");
+    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"365d\",\"expired\":0,\"holds\":[]}");
     gateway.on("POST /mon/retention/d?hold=a", 200, "{}");
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 3 entries\n");
     assertThat(gateway.requests())

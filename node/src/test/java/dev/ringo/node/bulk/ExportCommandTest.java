@@ -7,14 +7,15 @@ import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -44,6 +45,10 @@ final class ExportCommandTest {
           exchange.sendResponseHeaders(200, 0);
           exchange.getResponseBody().write(entries.bytes());
         });
+  }
+
+  private static ExportState stateOf(String domain) {
+    return new ExportState(domain, "", "0:1", "", 0, OptionalLong.empty(), false);
   }
 
   private CommandRun export(Path target, String... more) {
@@ -177,7 +182,7 @@ final class ExportCommandTest {
   void noLinkIsFollowedOutOfTheTarget(String target, String link, String to, String option)
       throws IOException {
     // It looks like a state with a torn last line, which a resumed export would cut off.
-    String victim = "{\"domain\":\"d\"}\n" + "x".repeat(1000);
+    String victim = Json.text(stateOf("d")) + "\n" + "x".repeat(1000);
     Path outside = Files.createDirectory(directory.resolve("outside"));
     Files.writeString(outside.resolve("x"), victim);
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
@@ -340,7 +345,9 @@ final class ExportCommandTest {
     // A kill leaves this: the state is older than the end of the file.
     Path state = directory.resolve("d.jsonl.ringo-export");
     int first = whole.indexOf('\n') + 1;
-    String older = "{\"domain\":\"d\",\"from\":\"0:2\",\"entries\":1,\"bytes\":" + first;
+    String older =
+        "{\"domain\":\"d\",\"creation\":\"\",\"target\":\"\",\"from\":\"0:2\",\"entries\":1,\"bytes\":"
+            + first;
     stream("0:2", new Entries().entry("a", "2").end("0:3"));
     Files.writeString(state, older + "}\n");
     Files.writeString(
@@ -444,7 +451,7 @@ final class ExportCommandTest {
 
   @Test
   void aStateOfAnotherDomainIsRefused() throws IOException {
-    Files.writeString(directory.resolve("s"), "{\"domain\":\"e\"}\n");
+    Files.writeString(directory.resolve("s"), Json.text(stateOf("e")) + "\n");
     CommandRun run =
         export(directory.resolve("d.jsonl"), "--state", directory.resolve("s").toString());
     assertThat(run.err()).contains("belongs to the export of another domain");
@@ -494,18 +501,17 @@ final class ExportCommandTest {
   void everyFileOfAnInterruptedExportHasARecordThatUndoesIt() throws IOException {
     Path out = directory.resolve("out");
     try (StateFile state = new StateFile(Optional.of(directory.resolve("state")))) {
-      state.write(Map.of("domain", "d"));
+      state.write(stateOf("d"));
       DirectoryTarget interrupted = new DirectoryTarget(out, false, true, state);
-      interrupted.resume(Map.of(), List.of());
+      interrupted.resume(Optional.empty());
       for (int i = 0; i < 600; i++) {
         byte[] key = Entries.utf8("k");
         interrupted.add(new Entry(key, Entries.id("k"), key, 0, InputStream.nullInputStream()));
       }
       assertThat(files(out)).hasSize(600).containsKeys("k", "k#300");
 
-      List<Map<?, ?>> saved = state.read();
       try (DirectoryTarget resumed = new DirectoryTarget(out, false, true, state)) {
-        resumed.resume(saved.get(0), saved.subList(1, saved.size()));
+        resumed.resume(state.read(ExportState.class));
       }
     }
     assertThat(out).isEmptyDirectory();

@@ -13,6 +13,7 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.EraseResult.Erased;
 import dev.ringo.model.EraseResult.NotErased;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -63,27 +63,25 @@ public record ErasureRequests(RingoClient client) {
     }
     Erased erased = (Erased) result;
     ErasureReport report = erased.report();
-    Map<String, Object> fields =
-        Replies.object("values", erased.values(), "values_exact", erased.isCountExact());
-    fields.putAll(fields(report));
-    fields.put("backups_need_sync", erased.needsBackupSync());
     boolean isComplete = report.working().isEmpty() && report.unreachable().isEmpty();
-    return Replies.json(isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, fields);
+    return Replies.json(
+        isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, lineOf(report, Optional.of(erased)));
   }
 
-  private static Map<String, Object> fields(ErasureReport report) {
-    Map<String, Object> fields =
-        Replies.object(
-            "id", report.id(),
-            "domain", report.domain().toString(),
-            "path", PercentEncoding.encode(report.domain().baseName().bytes()),
-            "time", report.time().toString(),
-            "up_to", report.upTo().toString(),
-            "done", report.done(),
-            "working", report.working(),
-            "unreachable", report.unreachable());
-    report.version().ifPresent(id -> fields.put(VERSION, id.toString()));
-    return fields;
+  private static ErasureLine lineOf(ErasureReport report, Optional<Erased> result) {
+    return new ErasureLine(
+        result.map(Erased::values),
+        result.map(Erased::isCountExact),
+        report.id(),
+        report.domain().toString(),
+        PercentEncoding.encode(report.domain().baseName().bytes()),
+        report.time().toString(),
+        report.upTo().toString(),
+        report.done(),
+        report.working(),
+        report.unreachable(),
+        report.version().map(EntryId::toString),
+        result.map(Erased::needsBackupSync));
   }
 
   /** Lists the erasures. The last line has the cluster's time before the read. */
@@ -96,7 +94,7 @@ public record ErasureRequests(RingoClient client) {
             .thenApply(
                 all ->
                     Replies.list(
-                        all.stream().map(ErasureRequests::fields),
+                        all.stream().map(it -> lineOf(it, Optional.empty())),
                         "erasures",
                         "time",
                         start.toString()))

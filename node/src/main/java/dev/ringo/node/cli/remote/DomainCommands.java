@@ -160,8 +160,8 @@ public final class DomainCommands {
   }
 
   /** Whether two known creations are not the same. */
-  public static boolean isRecreated(Object creation, String now) {
-    return creation != null && !creation.equals("") && !now.isEmpty() && !creation.equals(now);
+  public static boolean isRecreated(String creation, String now) {
+    return !creation.isEmpty() && !now.isEmpty() && !creation.equals(now);
   }
 
   @Command(

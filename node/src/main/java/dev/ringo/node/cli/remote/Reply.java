@@ -4,15 +4,8 @@ import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
@@ -24,7 +17,7 @@ public final class Reply {
   private Reply() {}
 
   /** Only the last line of a list has this field. */
-  record End(Optional<Boolean> end) {}
+  public record End(Optional<Boolean> end) {}
 
   /** Reads a reply as a record, by the rules of {@link ReplyJson}. */
   public static <T> T as(String json, Class<T> type) {
@@ -61,7 +54,8 @@ public final class Reply {
         : CommandFailure.failed(error);
   }
 
-  private static List<String> strings(String array) {
+  /** Returns the values in an array, and in the arrays within it, as text. */
+  public static List<String> strings(String array) {
     return elements(array).stream()
         .flatMap(
             it -> it.startsWith("[") ? strings(it).stream() : Stream.of(String.valueOf(parse(it))))
@@ -130,59 +124,7 @@ public final class Reply {
     }
   }
 
-  public static List<?> list(Object value) {
-    if (value instanceof List<?> list) {
-      return list;
-    }
-    throw unexpected(String.valueOf(value));
-  }
-
-  public static Map<?, ?> map(Object value) {
-    if (value instanceof Map<?, ?> map) {
-      return map;
-    }
-    throw unexpected(String.valueOf(value));
-  }
-
-  public static Map<?, ?> map(String json) {
-    return map(parse(json));
-  }
-
-  /** Returns a field as text, which is empty if the field is missing. */
-  public static String text(Map<?, ?> fields, String name) {
-    return Objects.toString(fields.get(name), "");
-  }
-
-  /** Returns the elements of a list as text; none if the field is missing. */
-  public static Set<String> texts(Map<?, ?> fields, String name) {
-    return fields.get(name) instanceof List<?> all
-        ? all.stream().map(String::valueOf).collect(Collectors.toSet())
-        : Set.of();
-  }
-
-  /** Returns an integer field. Fails if the field is missing or has another type. */
-  public static long number(Map<?, ?> fields, String name) {
-    if (fields.get(name) instanceof Number number) {
-      return number.longValue();
-    }
-    throw unexpected(Json.text(fields));
-  }
-
-  /** Returns the maximum of a field over the replicas of each chunk, by the chunk's number. */
-  public static NavigableMap<Long, Long> maxPerChunk(List<Map<?, ?>> replicas, String field) {
-    NavigableMap<Long, Long> max = new TreeMap<>();
-    replicas.forEach(
-        replica -> max.merge(number(replica, "chunk"), number(replica, field), Math::max));
-    return max;
-  }
-
-  static List<Map<?, ?>> rows(String json) {
-    List<Map<?, ?>> rows = new ArrayList<>();
-    list(parse(json)).forEach(row -> rows.add(map(row)));
-    return rows;
-  }
-
-  public static Object parse(String json) {
+  static Object parse(String json) {
     try {
       return Json.parse(json);
     } catch (IOException e) {

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -225,29 +224,6 @@ public final class Request {
     return new BufferedReader(new InputStreamReader(body(), StandardCharsets.UTF_8));
   }
 
-  @FunctionalInterface
-  public interface Line {
-    void read(Map<?, ?> fields) throws IOException;
-  }
-
-  /**
-   * Reads a list of JSON lines and returns its trailer. Fails unless the trailer marks the list as
-   * complete.
-   */
-  public Map<?, ?> list(String label, Line each) throws IOException {
-    return Reply.map(jsonLines(label, line -> each.read(Reply.map(line))));
-  }
-
-  public List<Map<?, ?>> list(String label) {
-    List<Map<?, ?>> lines = new ArrayList<>();
-    try {
-      list(label, lines::add);
-    } catch (IOException e) {
-      throw explain(e);
-    }
-    return lines;
-  }
-
   /** Reads the response as a record. See {@link Reply#as}. */
   public <T> T as(Class<T> type) {
     return Reply.as(text(), type);
@@ -292,14 +268,6 @@ public final class Request {
       throw explain(e);
     }
     return lines;
-  }
-
-  public Map<?, ?> map() {
-    return Reply.map(text());
-  }
-
-  public List<Map<?, ?>> rows() {
-    return Reply.rows(text());
   }
 
   /** Returns a response header, or null if it is missing. */

@@ -1,0 +1,50 @@
+package dev.ringo.node.backup;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import dev.ringo.http.reply.RetentionReply;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The settings of a {@link RetentionReply}, as a manifest stores them. */
+@JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
+record SavedPolicy(
+    Optional<String> keep,
+    Optional<Long> keepSize,
+    Optional<String> lock,
+    Optional<String> compliance,
+    List<String> holds,
+    Optional<String> bucket,
+    Optional<String> bucketRules,
+    @JsonInclude(NON_DEFAULT) boolean objectLock) {
+
+  static final SavedPolicy NONE = Reply.as("{}", SavedPolicy.class);
+
+  static SavedPolicy of(RetentionReply policy) {
+    return Reply.as(Json.text(policy), SavedPolicy.class);
+  }
+
+  /**
+   * Returns the queries that add the holds, and the limits and locks that a domain does not have.
+   */
+  List<String> queries(SavedPolicy existing) {
+    return Stream.of(
+            query("keep", keep, existing.keep),
+            query("keep-size", keepSize, existing.keepSize),
+            query("lock", lock, existing.lock),
+            query("compliance", compliance, existing.compliance),
+            holds.stream().map(key -> "?hold=" + key))
+        .flatMap(it -> it)
+        .toList();
+  }
+
+  private static Stream<String> query(String name, Optional<?> saved, Optional<?> existing) {
+    return saved.filter(any -> existing.isEmpty()).map(value -> "?" + name + "=" + value).stream();
+  }
+}

@@ -1,0 +1,20 @@
+package dev.ringo.node.bulk;
+
+import java.util.OptionalLong;
+
+/**
+ * The first line of an export's {@link StateFile}.
+ *
+ * @param from the cursor after the exported entries
+ * @param target relative to the state's directory
+ * @param bytes the length of a file
+ * @param newest whether a directory has only the newest values
+ */
+record ExportState(
+    String domain,
+    String creation,
+    String from,
+    String target,
+    long entries,
+    OptionalLong bytes,
+    boolean newest) {}
