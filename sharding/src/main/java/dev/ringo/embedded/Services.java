@@ -23,7 +23,9 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.maintenance.compaction.Compactor;
+import dev.ringo.maintenance.compaction.ReplicaRewrite;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.maintenance.proof.ClosedRoots;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.maintenance.proof.RootRecorder;
@@ -203,7 +205,9 @@ public final class Services implements Extension {
 
   private void startMaintenance(ActorRef<ReplicaHost.Command> host, ClusterStatus status) {
     ActorSystem<?> system = member.system();
-    RepairService.start(member, local, host);
+    ReplicaActors actors = new ReplicaActors(member, local, host);
+    RepairService.start(
+        member, local, host, replica -> ReplicaRewrite.rewriteUnchanged(actors, replica));
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(member, local);
     Eraser.start(member, local, host);

@@ -173,7 +173,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     return rewriteLock;
   }
 
-  /** Has a chunk with a replica here sealed before it is full, so that it can be compacted. */
+  /** Has a chunk with a replica here sealed before it is full, so that it can be rewritten. */
   public void requestSeal(ChunkId chunk) {
     toSeal.removeIf(earlier -> replicaOf(earlier).filter(it -> !it.isSealed()).isEmpty());
     toSeal.add(chunk);

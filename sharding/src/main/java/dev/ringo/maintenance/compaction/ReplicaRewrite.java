@@ -36,7 +36,7 @@ import java.util.function.Function;
  * Replaces the dead entries of a closed replica by stubs. On disk, a new data file atomically
  * replaces the old one, and the blobs are deleted after that. Blocks its thread.
  */
-final class ReplicaRewrite {
+public final class ReplicaRewrite {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
   private final ActorSystem<?> system;
@@ -56,6 +56,12 @@ final class ReplicaRewrite {
     this.replica = replica;
     this.chunk = replica.info().id();
     this.dead = dead;
+  }
+
+  /** Writes a new file with the same entries, and returns whether it replaced the old one. */
+  public static boolean rewriteUnchanged(ReplicaActors actors, PublishedReplica replica)
+      throws IOException {
+    return new ReplicaRewrite(actors, replica, new BitSet()).run(() -> true);
   }
 
   /**

@@ -21,7 +21,10 @@ public final class RepairService {
 
   /** Starts the scrubber and the repairer. Does nothing on a node without a disk. */
   public static void start(
-      MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
+      MemberServices member,
+      LocalReplicaInventory local,
+      ActorRef<ReplicaHost.Command> host,
+      Scrubber.Rewriter rewriter) {
     if (local.areInMemory()) {
       return;
     }
@@ -37,6 +40,6 @@ public final class RepairService {
         () ->
             TailQuarantine.deleteRemoved(
                 FileJournal.directory(member.system()), member.catalog()::isRemoved));
-    Scrubber.start(member, local.health(), local, local.blobs(), scrub, host);
+    Scrubber.start(member, local, rewriter, scrub, host);
   }
 }

@@ -10,13 +10,12 @@ import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
-import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.replica.store.PublishedReplicas;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replication.EpochRuns;
@@ -44,8 +43,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The scrubber of a node: reads all replicas completely, one {@link ReplicaScrub} after the other,
- * in its own thread, and answers requests about them. It only finds damage: the {@link Repairer}
- * repairs entries, and the journal, if it can, repairs frames that no other replica has.
+ * in its own thread, and answers requests about them. The {@link Repairer} repairs the damaged
+ * entries that it finds. Frames that no other replica has are corrected by the journal, or else
+ * replaced with their file.
  */
 public final class Scrubber {
 
@@ -56,6 +56,7 @@ public final class Scrubber {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration IDLE_DELAY = Duration.ofSeconds(1);
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration REWRITE_BACKOFF = Duration.ofMinutes(1);
   private static final int RECHECK_BATCH_SIZE = 20;
   private static final int MAX_DAMAGED = 10_000;
   private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofDays(1);
@@ -91,10 +92,17 @@ public final class Scrubber {
   /** The hashes; empty if the replica was not read that far, or has another log. */
   record Hashes(List<byte[]> hashes, long covered, EpochRuns log) implements ControlMessage {}
 
+  /** Replaces the file of a closed replica by one with the same entries. */
+  public interface Rewriter {
+    /** Returns whether the file was replaced. Blocks. */
+    boolean rewrite(PublishedReplica replica) throws IOException;
+  }
+
   private record DamagedBlob(ChunkId chunk, String name) {}
 
   private final MemberServices member;
-  private final PublishedReplicas local;
+  private final LocalReplicaInventory local;
+  private final Rewriter rewriter;
   private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
   private final StoreHealth health;
@@ -117,22 +125,24 @@ public final class Scrubber {
   /** The time of the last check in epoch seconds; 0 to check as soon as possible. */
   private volatile long memoryChecked;
 
+  private long checkedCountsVersion;
+  private long rewriteFailed;
   private long saved = now();
   private long lastScrubbed = now();
   private Set<ChunkId> savedAsDamaged = Set.of();
 
   private Scrubber(
       MemberServices member,
-      StoreHealth health,
-      PublishedReplicas local,
-      Optional<LocalBlobs> values,
+      LocalReplicaInventory local,
+      Rewriter rewriter,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
     this.member = member;
     this.local = local;
+    this.rewriter = rewriter;
     this.published = local.ofDomains();
     this.host = host;
-    this.health = health;
+    this.health = local.health();
     this.log = new ScrubLog(FileJournal.directory(member.system()), settings.period());
     this.unloaded = new LinkedHashSet<>(log.replicas());
     this.resources =
@@ -140,7 +150,7 @@ public final class Scrubber {
             member,
             health,
             published,
-            values,
+            local.blobs(),
             settings.bytesPerSecond(),
             new LongAdder(),
             hashes,
@@ -150,12 +160,11 @@ public final class Scrubber {
 
   public static void start(
       MemberServices member,
-      StoreHealth health,
-      PublishedReplicas local,
-      Optional<LocalBlobs> values,
+      LocalReplicaInventory local,
+      Rewriter rewriter,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
-    Scrubber scrubber = new Scrubber(member, health, local, values, settings, host);
+    Scrubber scrubber = new Scrubber(member, local, rewriter, settings, host);
     local.subscribe(scrubber.changed::add);
     PermanentActor.start(
         member.system(),
@@ -227,6 +236,7 @@ public final class Scrubber {
       onChange(chunk);
     }
     recheck();
+    rewriteDamagedFiles();
     checkMemoryBackedFiles();
     Set<ChunkId> damaged = damagedReplicas();
     if (now() - saved > SAVE_INTERVAL.toSeconds() || !savedAsDamaged.containsAll(damaged)) {
@@ -293,9 +303,13 @@ public final class Scrubber {
 
   /** Checks the files whose contents are also held in memory, and rewrites damaged ones. */
   private void checkMemoryBackedFiles() {
-    if (now() - memoryChecked < MEMORY_CHECK_INTERVAL.toSeconds()) {
+    // After a table's replica count was lowered, this node's files may be the only ones.
+    long countsVersion = member.catalog().countsVersion();
+    if (now() - memoryChecked < MEMORY_CHECK_INTERVAL.toSeconds()
+        && countsVersion == checkedCountsVersion) {
       return;
     }
+    checkedCountsVersion = countsVersion;
     memoryChecked = now();
     tables.forEach(this::checkTable);
   }
@@ -340,6 +354,54 @@ public final class Scrubber {
     }
     damagedSpans.values().removeIf(List::isEmpty);
     health.unattributedDamage(broken);
+  }
+
+  /** Replaces the files that are still damaged after all their entries were repaired. */
+  private void rewriteDamagedFiles() {
+    if (now() - rewriteFailed < REWRITE_BACKOFF.toSeconds()) {
+      return;
+    }
+    for (ChunkId chunk : List.copyOf(damagedSpans.keySet())) {
+      PublishedReplica replica = published.get(chunk);
+      try {
+        if (replica != null && needsRewrite(replica)) {
+          rewrite(replica);
+        }
+      } catch (IOException | RuntimeException e) {
+        rewriteFailed = now();
+        LOG.warn("Could not rewrite the damaged file of {}: {}", chunk, e.toString());
+      }
+    }
+  }
+
+  private boolean needsRewrite(PublishedReplica replica) throws IOException {
+    ChunkId chunk = replica.info().id();
+    // A rewrite activates the replica, which becomes unreadable if it has lost one of its last
+    // events.
+    boolean isLastCopy =
+        member.catalog().states().find(chunk).stream()
+            .flatMap(state -> state.inSync().stream())
+            .allMatch(replica.replica()::equals);
+    if (replica.stored().isDamaged() || (isLastCopy && replica.stored().isPassivated())) {
+      return false;
+    }
+    FileCheck.Part part =
+        FileCheck.recheck(
+            member.system(), Replica.persistenceIdOf(chunk).id(), damagedSpans.get(chunk).get(0));
+    return !part.damaged().isEmpty() && part.patches().isEmpty();
+  }
+
+  private void rewrite(PublishedReplica replica) throws IOException {
+    ChunkId chunk = replica.info().id();
+    if (!replica.isClosed()) {
+      local.requestSeal(chunk);
+    } else if (rewriter.rewrite(replica)) {
+      damagedSpans.remove(chunk);
+      health.repaired();
+      LOG.info("Rewrote the damaged file of {}", chunk);
+    } else {
+      throw new IOException("the new file was not installed");
+    }
   }
 
   private boolean isErased(DamagedBlob value) {

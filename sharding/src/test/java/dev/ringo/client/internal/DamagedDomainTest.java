@@ -135,18 +135,26 @@ final class DamagedDomainTest {
   }
 
   @Test
-  void entriesAreRepairedThoughTheirTrailersAreLost() throws IOException {
+  void filesThatHaveLostTrailersAreRewritten() throws IOException {
     Awaitility.await("passivation on the owner's node and on the other")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> isPassivated(member - 1) && isPassivated(member));
     ReplicaOnDisk.zero(data, BLOCK, 2 * BLOCK);
+    Path open = ChunkFile.of(data.getParent().getParent(), NAME, 1);
+    int claim = Files.readString(open.resolve("data"), ISO_8859_1).indexOf("claimed");
+    ReplicaOnDisk.zero(open.resolve("data"), claim, claim + 7);
     cluster.client(0).scrub();
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> isIntact(data.getParent()) && isIntact(open) && health().damaged() == 0);
     awaitAllValues();
     assertThat(health().quarantined()).isZero();
+  }
 
-    // The remedy for the trailers, in docs/run/damaged-data.md.
-    Files.delete(data.resolveSibling("index"));
-    awaitReplacement();
+  private static boolean isIntact(Path replica) throws IOException {
+    try (ChunkFile file = ChunkFile.read(replica, bytes -> {})) {
+      return file.damage().isEmpty();
+    }
   }
 
   /** The erasure cannot read the key, so it has the entry repaired and waits for that. */

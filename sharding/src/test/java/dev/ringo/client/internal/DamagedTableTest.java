@@ -12,6 +12,7 @@ import dev.ringo.model.Codec;
 import dev.ringo.model.FetchResult.Present;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.TableOptions;
+import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -37,7 +38,7 @@ final class DamagedTableTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withReplicas(1).withPartitions(1);
+      TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2).withPartitions(1);
       Table<String, String> table =
           client
               .table("t", Codec.utf8(), Codec.utf8())
@@ -51,7 +52,11 @@ final class DamagedTableTest {
         // The value is in the events at first, and then in a snapshot.
         Path file = fileWithValue(node.path());
         damage(file);
-        client.scrub();
+        if (times == 0) {
+          client.scrub();
+        } else {
+          await(client.setReplicaCount(DomainName.of("t"), 1, AWAIT_TIMEOUT));
+        }
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
