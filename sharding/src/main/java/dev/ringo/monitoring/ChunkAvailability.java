@@ -54,9 +54,10 @@ public record ChunkAvailability(
   /**
    * One chunk.
    *
-   * @param survivors the listed replicas that exist on reachable stores
+   * @param survivors the listed replicas that are readable on reachable stores
    * @param complete the number of those that an owner could continue from
    * @param verified the number of those that are in sync, and have no discrepancy
+   * @param hasUnreadable whether an unclean election would wait for a replica that never answers
    */
   private record Chunk(
       ChunkId id,
@@ -65,12 +66,14 @@ public record ChunkAvailability(
       long complete,
       long verified,
       List<StoreId> awaited,
+      boolean hasUnreadable,
       int target) {
     boolean isOffline() {
       return complete == 0
           && (state.status() == ChunkState.Status.ACTIVE
               || survivors.isEmpty()
-              || !awaited.isEmpty());
+              || !awaited.isEmpty()
+              || hasUnreadable);
     }
 
     boolean isIncomplete() {
@@ -93,9 +96,8 @@ public record ChunkAvailability(
           && (member.onRing() || member.health().isPresent())) {
         reachable.put(
             new StoreId(node, stores.get(node)),
-            member.health().stream()
-                .flatMap(it -> it.discrepancies().stream())
-                .collect(Collectors.toMap(Discrepancy::chunk, Discrepancy::kind)));
+            byChunk(
+                member.health().map(NodeHealth::discrepancies).orElse(List.of()), image.chunks()));
       }
     }
     return new ChunkAvailability(
@@ -104,6 +106,16 @@ public record ChunkAvailability(
         reachable,
         (int) members.stream().filter(ClusterHealth.MemberReport::onRing).count(),
         image.cluster().stores().size() == 1 && image.cluster().forgottenStores().isEmpty());
+  }
+
+  /** A report that may be truncated vouches for no replica. */
+  static Map<ChunkId, Kind> byChunk(List<Discrepancy> reported, ChunksImage chunks) {
+    Map<ChunkId, Kind> kinds = new HashMap<>();
+    if (reported.size() >= NodeHealth.MAX_DISCREPANCIES) {
+      chunks.byId().keySet().forEach(chunk -> kinds.put(chunk, Kind.UNVERIFIED));
+    }
+    reported.forEach(it -> kinds.put(it.chunk(), it.kind()));
+    return kinds;
   }
 
   /** Visits every chunk. */
@@ -178,11 +190,14 @@ public record ChunkAvailability(
     List<StoreId> awaited = new ArrayList<>();
     int complete = 0;
     int verified = 0;
+    boolean hasUnreadable = false;
     for (ReplicaId replica : state.replicas()) {
       boolean isInSync = state.inSync().contains(replica);
       Map<ChunkId, Kind> store = stores.get(replica.storeId());
       Kind kind = store == null ? Kind.MISSING : store.get(id);
-      if (kind != Kind.MISSING) {
+      if (kind == Kind.UNREADABLE) {
+        hasUnreadable = true;
+      } else if (kind != Kind.MISSING) {
         survivors.add(replica);
         complete += (kind == Kind.CLOSED || (isInSync && kind != Kind.TRUNCATED)) ? 1 : 0;
         verified += (isInSync && kind == null) ? 1 : 0;
@@ -197,6 +212,7 @@ public record ChunkAvailability(
         complete,
         verified,
         awaited,
+        hasUnreadable,
         replicaCount == ChunkInfo.ALL || isSingleNode ? nodes : replicaCount);
   }
 }

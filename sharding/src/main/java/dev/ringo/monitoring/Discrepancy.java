@@ -11,6 +11,8 @@ public record Discrepancy(ChunkId chunk, Kind kind) {
     CLOSED,
     /** It does not exist. */
     MISSING,
+    /** Its recovery keeps failing, so it answers no claim. */
+    UNREADABLE,
     /** It is in sync, but lacks the state's committed position, so it cannot be elected. */
     TRUNCATED,
     /** It is not loaded yet, or may have been rolled back. */

@@ -101,7 +101,8 @@ final class HealthAggregator {
         || state.replicas().stream().noneMatch(it -> it.storeId().equals(self))) {
       return Optional.empty();
     } else if (found.isEmpty() && source.mayBeUnread(chunk)) {
-      return Optional.of(Discrepancy.Kind.UNVERIFIED);
+      return Optional.of(
+          source.cannotRecover(chunk) ? Discrepancy.Kind.UNREADABLE : Discrepancy.Kind.UNVERIFIED);
     } else if (found.isEmpty() || !state.contains(found.get().replica())) {
       return Optional.of(Discrepancy.Kind.MISSING);
     }

@@ -231,6 +231,11 @@ public final class HealthHost {
     }
 
     @Override
+    public boolean cannotRecover(ChunkId chunk) {
+      return store.cannotRecover(chunk);
+    }
+
+    @Override
     public Set<ChunkId> owned() {
       return local.owned().chunks();
     }

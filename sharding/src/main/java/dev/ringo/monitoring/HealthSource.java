@@ -35,6 +35,9 @@ interface HealthSource {
   /** Whether a replica may exist although it was not read yet, perhaps as the disk fails. */
   boolean mayBeUnread(ChunkId chunk);
 
+  /** Whether the recovery of an unread replica keeps failing. */
+  boolean cannotRecover(ChunkId chunk);
+
   /** Returns the chunks whose owners run on the node. */
   Set<ChunkId> owned();
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,5 +146,28 @@ final class ChunkAvailabilityTest {
                 .totals()
                 .missing())
         .isEqualTo(missing);
+  }
+
+  @Test
+  void anUnreadableReplicaIsGivenUpEvenDuringAnUncleanElection() {
+    list(List.of(X), Y, Z);
+    for (ReplicaId unreadable : List.of(X, Y)) {
+      report(unreadable, Kind.UNREADABLE);
+      assertThat(with(X, Y, Z).totals().unavailable()).isOne();
+      with(X, Y, Z).acceptLoss(INFO.domain()).forEach(this::apply);
+      assertThat(with(X, Y, Z).totals().unavailable()).isZero();
+    }
+    assertThat(image.chunks().find(INFO.id()).orElseThrow().replicas()).containsExactly(Z);
+  }
+
+  @Test
+  void aTruncatedReportVouchesForNoReplica() {
+    list(List.of(X, Y, Z));
+    List<Discrepancy> others =
+        IntStream.rangeClosed(1, NodeHealth.MAX_DISCREPANCIES)
+            .mapToObj(i -> new Discrepancy(INFO.at(i).id(), Kind.MISSING))
+            .toList();
+    discrepancies.put(X, ChunkAvailability.byChunk(others, image.chunks()));
+    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
   }
 }

@@ -156,6 +156,11 @@ final class HealthAggregatorTest {
     }
 
     @Override
+    public boolean cannotRecover(ChunkId chunk) {
+      return false;
+    }
+
+    @Override
     public Set<ChunkId> owned() {
       return Set.of();
     }

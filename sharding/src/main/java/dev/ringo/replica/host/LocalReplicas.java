@@ -218,6 +218,13 @@ final class LocalReplicas {
    * events. A replica that has not read them is not reported.
    */
   void startAll() {
+    node.published()
+        .subscribe(
+            chunk -> {
+              if (node.published().containsKey(chunk)) {
+                health.onRecovered(chunk);
+              }
+            });
     Map<ChunkId, PublishedReplica> restored =
         passivated.map(PassivatedReplicas::restore).orElse(Map.of());
     restored.forEach(
@@ -457,7 +464,7 @@ final class LocalReplicas {
       inventory.transition(chunk, ReplicaLifecycle.RESTARTED);
       deliverBuffered(chunk);
     }
-    health.unread(chunk, true);
+    health.onRecoveryFailed(chunk);
     if (isDamaged
         && node.store().onDisk()
         && ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES == 0

@@ -78,7 +78,13 @@ public final class StoreHealth {
   /** Chunks whose replicas exist and were not read yet when this was recorded. */
   private final Set<ChunkId> unread = ConcurrentHashMap.newKeySet();
 
+  /** The number of times in a row that each unread replica has failed to recover. */
+  private final Map<ChunkId, Integer> failedRecoveries = new ConcurrentHashMap<>();
+
   private final CompletableFuture<Void> listed = new CompletableFuture<>();
+
+  /** A single failure may be due to an index, which is then rebuilt. */
+  private static final int MAX_FAILED_RECOVERIES = 3;
 
   private static final int MAX_ROOTS = 5;
   private static final String EMFILE = "Too many open files";
@@ -130,7 +136,22 @@ public final class StoreHealth {
       unread.add(chunk);
     } else {
       unread.remove(chunk);
+      onRecovered(chunk);
     }
+  }
+
+  public void onRecoveryFailed(ChunkId chunk) {
+    unread.add(chunk);
+    failedRecoveries.merge(chunk, 1, Integer::sum);
+  }
+
+  public void onRecovered(ChunkId chunk) {
+    failedRecoveries.remove(chunk);
+  }
+
+  /** Whether the recovery of a chunk's replica keeps failing. */
+  public boolean cannotRecover(ChunkId chunk) {
+    return failedRecoveries.getOrDefault(chunk, 0) >= MAX_FAILED_RECOVERIES;
   }
 
   /** Returns the chunks whose replicas exist here and cannot be read, or were not read yet. */

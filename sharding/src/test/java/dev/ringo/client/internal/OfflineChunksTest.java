@@ -5,14 +5,17 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorSystem;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -47,6 +50,7 @@ final class OfflineChunksTest {
       }
       DomainName awaited = createOnLastThreeNodes("awaited");
       DomainName accepted = createOnLastThreeNodes("accepted");
+      DomainName unreadable = createOnLastThreeNodes("unreadable");
       DomainName idle = createOnLastThreeNodes("idle");
       List<String> lost =
           Stream.of(4, 5)
@@ -72,21 +76,22 @@ final class OfflineChunksTest {
       cluster.crash(3);
       put(awaited, "missed");
       put(accepted, "missed");
+      put(unreadable, "missed");
       cluster.crash(3, 1);
       cluster.join(nodes.get(2));
 
       ClusterHealth health =
           awaitHealth(
-              it -> it.nodes() == 3 && it.unavailable() == 2 && it.missingNodes().size() == 2);
+              it -> it.nodes() == 3 && it.unavailable() == 3 && it.missingNodes().size() == 2);
       assertThat(health.state()).isEqualTo(ClusterHealth.State.SOME_UNAVAILABLE);
-      assertThat(health.outage().domains()).containsExactly(accepted, awaited);
+      assertThat(health.outage().domains()).containsExactly(accepted, awaited, unreadable);
       assertThat(health.outage().awaitedNodes()).isEqualTo(lost);
       assertThat(await(cluster.client(0).acceptLoss(idle, AWAIT_TIMEOUT))).isZero();
       // The lone replica of the idle domain is copied twice, long before replace-after.
-      awaitHealth(it -> it.incomplete() == 2);
+      awaitHealth(it -> it.incomplete() == 3);
 
       assertThat(await(cluster.client(0).acceptLoss(accepted, AWAIT_TIMEOUT))).isOne();
-      awaitHealth(it -> it.incomplete() == 1);
+      awaitHealth(it -> it.incomplete() == 2);
       assertThat(values(accepted, "first")).hasSize(1);
       assertThat(values(accepted, "missed")).isEmpty();
       put(accepted, "later");
@@ -97,8 +102,23 @@ final class OfflineChunksTest {
                       .get(awaited, bytes("missed"), GetOptions.within(Duration.ofSeconds(2)))))
           .isInstanceOf(ValuesResult.Failed.class);
 
-      cluster.join(nodes.get(3));
+      Path damaged = ChunkFile.of(nodes.get(3).path(), unreadable, 0).resolve("data");
+      ReplicaOnDisk.zero(damaged, 0, 16);
+      ActorSystem<?> returned = cluster.system(cluster.join(nodes.get(3)));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  Services.of(returned).local().health().cannotRecover(ChunkId.of(0, unreadable))
+                      && await(cluster.client(0).acceptLoss(unreadable, AWAIT_TIMEOUT)) == 1);
       awaitHealth(it -> it.unavailable() == 0);
+      assertThat(values(unreadable, "first")).hasSize(1);
+      Awaitility.await("the quarantine")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  !Services.of(returned).local().health().cannotRecover(ChunkId.of(0, unreadable)));
       assertThat(values(awaited, "missed")).hasSize(1);
       assertThat(values(accepted, "missed")).isEmpty();
     }
