@@ -10,8 +10,8 @@ import dev.ringo.storage.log.LogSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,7 +33,7 @@ public record InventoryRow(
    * The attributes that reveal a change to a replica's files, whoever made it. Every event changes
    * the length of the data file, so the safety of epoch grants does not depend on timestamps.
    *
-   * @param dataKey the hash of the data file's device and inode
+   * @param dataKey the hash of the data file's inode. The device number can change at a reboot
    * @param dataModified nanoseconds since 1970; changed by an erasure or a repair
    * @param directoryModified likewise; changed when a file is created, deleted or replaced
    */
@@ -41,12 +41,13 @@ public record InventoryRow(
 
     /** Reads the attributes of a replica's directory and data file, without opening either. */
     public static Fingerprint of(Path directory) throws IOException {
-      BasicFileAttributes data =
-          Files.readAttributes(directory.resolve(EventReader.DATA_FILE), BasicFileAttributes.class);
+      Map<String, Object> data =
+          Files.readAttributes(
+              directory.resolve(EventReader.DATA_FILE), "unix:size,ino,lastModifiedTime");
       return new Fingerprint(
-          data.size(),
-          Objects.hashCode(data.fileKey()),
-          data.lastModifiedTime().to(TimeUnit.NANOSECONDS),
+          (Long) data.get("size"),
+          data.get("ino").hashCode(),
+          ((FileTime) data.get("lastModifiedTime")).to(TimeUnit.NANOSECONDS),
           Files.getLastModifiedTime(directory).to(TimeUnit.NANOSECONDS));
     }
 

@@ -105,13 +105,24 @@ final class LocalReplicas {
 
   /** Sends a message to the replica of a chunk, if there is one. Activates it if necessary. */
   void tell(ChunkId chunk, Replica.Command command) {
-    if (state(chunk).buffersMessages()) {
+    if (command instanceof Replica.Claim && !reserveMemoryFor(chunk)) {
+      // The owner repeats its claim.
+      context.getLog().debug("No memory to activate the replica of {}", chunk);
+    } else if (state(chunk).buffersMessages()) {
       activations.buffer(chunk, command);
       activate(chunk);
     } else if (has(chunk)) {
       idle.onMessage(chunk, command);
       inventory.row(chunk).actor.tell(command);
     }
+  }
+
+  /** Only the activation of an open replica builds an index in the heap. */
+  private boolean reserveMemoryFor(ChunkId chunk) {
+    PublishedReplica replica = node.published().get(chunk);
+    return state(chunk) != ReplicaLifecycle.PASSIVATED
+        || replica.isClosed()
+        || inventory.tryReserve(chunk, replica.log().last(), node.limit());
   }
 
   private void deliverBuffered(ChunkId chunk) {

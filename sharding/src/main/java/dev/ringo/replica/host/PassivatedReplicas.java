@@ -31,6 +31,11 @@ public final class PassivatedReplicas {
   /** Each loaded open replica has its index in the heap. Most of its reads activate it instead. */
   public static final int MAX_LOADED_OPEN = 32;
 
+  /** The number of entries above which the index of an open replica is large: about 5 MB. */
+  private static final int LARGE_ENTRIES = 100_000;
+
+  private static final int MAX_LOADED_LARGE = 2;
+
   private static final int MAX_INTERNED = 4096;
 
   private static final Logger LOG = LoggerFactory.getLogger(PassivatedReplicas.class);
@@ -41,6 +46,7 @@ public final class PassivatedReplicas {
   private final Consumer<ChunkId> onLoadFailure;
   private final OpenFiles loadedClosed = new OpenFiles(MAX_LOADED_CLOSED);
   private final OpenFiles loadedOpen = new OpenFiles(MAX_LOADED_OPEN);
+  private final OpenFiles loadedLarge = new OpenFiles(MAX_LOADED_LARGE);
 
   /** Values that many rows have in common. */
   private final Map<Object, Object> interned = new ConcurrentHashMap<>();
@@ -110,6 +116,7 @@ public final class PassivatedReplicas {
 
   private PublishedReplica toReplica(ChunkId chunk, InventoryRow row, long started) {
 
+    OpenFiles ifOpen = row.log().last() > LARGE_ENTRIES ? loadedLarge : loadedOpen;
     return new PublishedReplica(
         intern(row.replica()),
         intern(row.info().at(0)).at(row.info().number()),
@@ -123,7 +130,7 @@ public final class PassivatedReplicas {
         StoredLog.passivated(
             row.summary(),
             EntryFile.of(system, chunk.directoryName()),
-            row.isClosed() ? loadedClosed : loadedOpen,
+            row.isClosed() ? loadedClosed : ifOpen,
             () -> onLoadFailure.accept(chunk)));
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
  */
 record PassivationPolicy(Duration closedAfter, Duration openAfter) {
 
-  /** An open replica is replayed when it is next used, which must take only milliseconds. */
+  /** An open replica is replayed when it is next used, which takes milliseconds up to this size. */
   private static final long MAX_OPEN_BYTES = 4L * 1024 * 1024;
 
   private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(20);
@@ -33,11 +33,14 @@ record PassivationPolicy(Duration closedAfter, Duration openAfter) {
   }
 
   /**
-   * If memory is scarce, open replicas wait no longer than closed ones. Their indexes need not fit
-   * into memory together, and a start without an inventory recovers all of them.
+   * If memory is scarce, open replicas of any size wait no longer than closed ones. Their indexes
+   * need not fit into memory together, and a start without an inventory recovers all of them.
    */
   boolean isDue(PublishedReplica replica, Duration idle, boolean isMemoryScarce) {
-    boolean isIdle = idle.compareTo(replica.isClosed() ? closedAfter : openAfter) >= 0;
+    boolean isIdle =
+        replica.isClosed()
+            ? idle.compareTo(closedAfter) >= 0
+            : idle.compareTo(openAfter) >= 0 && replica.stored().entryBytes() <= MAX_OPEN_BYTES;
     return (isIdle || (isMemoryScarce && idle.compareTo(closedAfter) >= 0)) && allows(replica);
   }
 
@@ -47,6 +50,6 @@ record PassivationPolicy(Duration closedAfter, Duration openAfter) {
     if (log.isDamaged() || replica.lag() > 0 || replica.log().last() == 0) {
       return false;
     }
-    return replica.isClosed() ? log.hasIndexFile() : log.entryBytes() <= MAX_OPEN_BYTES;
+    return !replica.isClosed() || log.hasIndexFile();
   }
 }

@@ -2,6 +2,7 @@ package dev.ringo.replica.host;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.replica.Replica;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.ring.ChunkId;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,12 +25,16 @@ final class ReplicaInventory {
 
     /** The number of recoveries that failed because of corrupt data. */
     int corruptRecoveries;
+
+    /** The entries for whose index memory is reserved, until the activation ends. */
+    private long reservedEntries;
   }
 
   private final Map<ChunkId, Row> rows = new HashMap<>();
   private int pendingRecoveries;
   private int replaying;
   private int beingPassivated;
+  private long reservedEntries;
 
   ReplicaLifecycle state(ChunkId chunk) {
     Row row = rows.get(chunk);
@@ -55,6 +60,10 @@ final class ReplicaInventory {
     pendingRecoveries += (next.isPendingRecovery() ? 1 : 0) - (current.isPendingRecovery() ? 1 : 0);
     replaying += (next.isReplaying() ? 1 : 0) - (current.isReplaying() ? 1 : 0);
     beingPassivated += (next.isBeingPassivated() ? 1 : 0) - (current.isBeingPassivated() ? 1 : 0);
+    if (current == ReplicaLifecycle.ACTIVATING) {
+      reservedEntries -= row(chunk).reservedEntries;
+      row(chunk).reservedEntries = 0;
+    }
     if (next == ReplicaLifecycle.ABSENT) {
       rows.remove(chunk);
     } else {
@@ -72,5 +81,15 @@ final class ReplicaInventory {
 
   boolean hasPendingRecoveries() {
     return pendingRecoveries > 0;
+  }
+
+  /** Reserves memory for the index of a passivated replica; returns false if there is none. */
+  boolean tryReserve(ChunkId chunk, long entries, StorageLimit limit) {
+    Row row = row(chunk);
+    if (row.reservedEntries == 0 && limit.mayLoadIndex(reservedEntries)) {
+      row.reservedEntries = entries;
+      reservedEntries += entries;
+    }
+    return row.reservedEntries == entries;
   }
 }

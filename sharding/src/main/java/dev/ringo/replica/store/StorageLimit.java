@@ -118,6 +118,16 @@ public final class StorageLimit {
     return fullReason().isPresent();
   }
 
+  /**
+   * Whether another index may be loaded for an owner, which gets need even if the store is full.
+   *
+   * @param loadingEntries the entries of the indexes that are being loaded already
+   */
+  public boolean mayLoadIndex(long loadingEntries) {
+    return stored.get() + loadingEntries * ENTRY_OVERHEAD - maxBytes
+        <= SpaceUse.COMMIT.extraMemoryBytes(maxBytes);
+  }
+
   /** Returns why the store rejects puts; empty if it accepts them. */
   public Optional<String> fullReason() {
     if (stored.get() >= maxBytes) {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
@@ -417,5 +418,44 @@ final class PassivationTest extends ReplicaOnDisk {
     assertThat(Files.size(path) / rowBytes)
         .isLessThanOrEqualTo(InventoryFile.MIN_OBSOLETE_ROWS + 2);
     assertThat(file.read()).containsOnlyKeys(CHUNK.id());
+  }
+
+  @Test
+  void aLargeOpenReplicaIsPassivatedIfMemoryIsScarce() {
+    TestProbe<Replica.ClaimReply> claimant = testKit.createTestProbe();
+    byte[] entry = entry("a", "v".repeat(200_000));
+    replicate(
+        claimant,
+        CHUNK,
+        IntStream.rangeClosed(1, 25)
+            .mapToObj(i -> new Batch(EPOCH, i, 1, Batch.Kind.DATA, entry))
+            .toList(),
+        25);
+    claimant.stop();
+    limit.add(limit.maxBytes() / 2);
+    awaitPassivated(1);
+    assertThat(limit.stored()).isEqualTo(limit.maxBytes() / 2);
+    assertThat(replica().stored().indexesOf(new byte[] {'a'}, 25)).hasSize(25);
+  }
+
+  @Test
+  void aClaimActivatesAnOpenReplicaOnlyIfThereIsMemory() {
+    passivate(false);
+    limit.add(2 * limit.maxBytes());
+    host.tell(
+        new ReplicaHost.ClaimReplica(
+            claimOf(CHUNK, LATER), testKit.<Replica.ClaimReply>createTestProbe().ref()));
+    find();
+    assertThat(active).isEmpty();
+
+    limit.add(-limit.maxBytes());
+    assertThat(claim(REPLICA, LATER).reply()).isInstanceOf(Protocol.Granted.class);
+  }
+
+  @Test
+  void aRowDoesNotDependOnTheDeviceNumber() throws IOException {
+    passivate(true);
+    assertThat(InventoryRow.Fingerprint.of(file("data").getParent()).dataKey())
+        .isEqualTo(Files.getAttribute(file("data"), "unix:ino").hashCode());
   }
 }
