@@ -106,13 +106,6 @@ public final class FileJournal extends AsyncWriteJournal {
     }
   }
 
-  /** Whether a persistent actor that has recovered had a file earlier, and has none now. */
-  public static boolean isMissing(ClassicActorSystemProvider system, String persistenceId) {
-    JournalFiles files = JournalFiles.get(system);
-    DataFile file = files.of(persistenceId);
-    return !file.exists() && files.marks().of(file.directoryName()).isPresent();
-  }
-
   /** Returns the number of data files that were used and not {@link #release released} since. */
   public static int filesInUse(ClassicActorSystemProvider system) {
     return JournalFiles.get(system).countInUse();
@@ -129,7 +122,11 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /** Whether a persistent actor has undeleted events; before recovery, whether it has a file. */
   public static boolean mayHaveEvents(ClassicActorSystemProvider system, String persistenceId) {
-    return JournalFiles.get(system).of(persistenceId).mayHaveEvents();
+    JournalFiles files = JournalFiles.get(system);
+    return files
+        .inUse(persistenceId)
+        .map(DataFile::mayHaveEvents)
+        .orElseGet(() -> EventReader.existsIn(files.directoryOf(persistenceId)));
   }
 
   /** Returns the id of a persistent actor's file; 0 if it is not recovered, or released. */
@@ -260,7 +257,8 @@ public final class FileJournal extends AsyncWriteJournal {
               if (!file.exists()) {
                 files.writeFailures().recordSuccess(file.path().toString());
               }
-            });
+            })
+        .thenCompose(done -> files.release(persistenceId));
   }
 
   @Override

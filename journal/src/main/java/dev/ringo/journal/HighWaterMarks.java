@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -71,6 +72,8 @@ public final class HighWaterMarks {
         if (mark.isPresent() && mark.get().isAfter(found)) {
           rolledBack.add(directory);
         }
+      } catch (NoSuchFileException e) {
+        LOG.debug("{} was deleted meanwhile", directory);
       }
     }
     return rolledBack;

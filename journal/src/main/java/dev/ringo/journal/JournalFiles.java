@@ -97,7 +97,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       }
       new UnsyncedWrites(root).onOpen(settings.fsync() == Fsync.ALWAYS);
       InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       lock.close();
       throw new JournalException(e.getMessage(), e);
     }

@@ -1,9 +1,13 @@
 package dev.ringo.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.format.file.InfoFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,5 +42,14 @@ final class JournalLockTest {
     }
     assertThat(isFreeForAnotherProcess()).isTrue();
     JournalLock.tryAcquire(directory).orElseThrow().close();
+  }
+
+  @Test
+  void aJournalThatFailsToOpenReleasesItsLock() throws IOException {
+    InfoFile.write(directory, Map.of("fsync", List.of("not a string")));
+    assertThatThrownBy(
+            () -> new JournalFiles(WrittenEvents.settings(directory, JournalSettings.Fsync.ALWAYS)))
+        .hasMessageContaining("fsync");
+    assertThat(JournalLock.isHeld(directory)).isFalse();
   }
 }

@@ -35,13 +35,13 @@ public record NodeResources(
     Set<ChunkId> active,
     HostMetadata metadata) {
 
-  /** Deletes the leftovers of a replica that was deleted before startup. */
+  /** Deletes the leftovers of a replica whose events are deleted. */
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
     return deleteBlobs(system, chunk, id.startsWith(ChunkId.TABLE_PREFIX))
         .thenCompose(done -> store.deleteEmpty(system, id));
   }
 
-  public CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
+  private CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
     return CompletableFuture.runAsync(
         () -> blobs.filter(local -> !isTable).ifPresent(local -> local.files().erase(chunk)),
         system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));

@@ -310,9 +310,10 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   @Test
   void theDamagedFileOfADroppedReplicaIsReplacedAfterItsQuarantine() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
-    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
-    String id = CHUNK.id().directoryName();
-    Awaitility.await().atMost(LIMIT).until(() -> !FileJournal.mayHaveEvents(testKit.system(), id));
+    // The node stops before it has deleted the directory.
+    FileJournal.deleteUpTo(testKit.system(), CHUNK.id().directoryName(), Long.MAX_VALUE)
+        .toCompletableFuture()
+        .join();
     stop();
     deleteCommitLog();
     zero(data(), 0, 4096);

@@ -408,6 +408,8 @@ public final class BlobFiles {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "value-*")) {
         found.forEach(files::add);
+      } catch (NoSuchFileException dropped) {
+        return List.of();
       }
     }
     return files;

@@ -447,7 +447,7 @@ final class LocalReplicas {
         deletions
             .exceptionally(failed -> null)
             .thenCompose(next -> node.store().erase(system, id, isTable))
-            .thenCompose(done -> node.deleteBlobs(system, chunk, isTable));
+            .thenCompose(done -> node.deleteLeftovers(system, chunk, id));
     context.pipeToSelf(deletions, (done, failure) -> new Step(() -> onDeleted(chunk, failure)));
   }
 

@@ -73,11 +73,9 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
         .thenCompose(done -> FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE));
   }
 
-  /**
-   * Deletes what is left of a replica without events. Called at startup, when there are no readers.
-   */
+  /** Deletes what is left of a replica without events. */
   public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
-    // An index may have been written after its replica was erased.
+
     return onDisk
         ? deleteIndex(system, persistenceId)
             .thenCompose(done -> FileJournal.deleteEmpty(system, persistenceId))

@@ -9,6 +9,7 @@ import dev.ringo.format.file.IndexHeader;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.OpenFiles;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.Replica.AppendReply;
@@ -307,15 +308,15 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     assertThat(publishedReplica().log().last()).isZero();
   }
 
-  /** The replica may be dropped while another thread writes its index. */
   @Test
-  void anIndexThatIsWrittenAfterItsReplicaWasErasedDoesNotStay() throws IOException {
+  void aStartDeletesTheIndexOfAReplicaWithoutEvents() {
     seal();
-    byte[] index = Files.readAllBytes(file("index"));
-    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
     String id = CHUNK.id().directoryName();
-    await(() -> published.isEmpty() && !FileJournal.mayHaveEvents(testKit.system(), id));
-    Files.write(file("index"), index);
+    FileSnapshots.deleteBefore(testKit.system(), id, Long.MAX_VALUE)
+        .thenCompose(done -> FileJournal.deleteUpTo(testKit.system(), id, Long.MAX_VALUE))
+        .toCompletableFuture()
+        .join();
+    assertThat(file("index")).exists();
     restart();
     await(() -> !Files.exists(file("index").getParent()));
   }

@@ -396,10 +396,13 @@ final class PassivationTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aDroppedReplicaDoesNotReturnFromItsRow() {
+  void aDroppedReplicaLeavesNothingAndDoesNotReturnFromItsRow() {
     passivate(true);
     host.tell(new ReplicaHost.DropReplica(REPLICA, CHUNK.id(), EPOCH));
-    await(() -> !FileJournal.mayHaveEvents(testKit.system(), CHUNK.id().directoryName()));
+    await(() -> Files.notExists(file("data").getParent()));
+    assertThat(find()).isEmpty();
+    assertThat(FileJournal.mayHaveEvents(testKit.system(), CHUNK.id().directoryName())).isFalse();
+    assertThat(FileJournal.filesInUse(testKit.system())).isZero();
     stop();
     startWithoutPassivation();
     assertThat(published).isEmpty();

@@ -15,6 +15,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +111,12 @@ public final class DirectoryCommands {
   private static List<Map<String, Object>> replicasIn(NodeDirectory node) throws IOException {
     List<Map<String, Object>> replicas = new ArrayList<>();
     for (Path replica : ChunkFile.in(node.path())) {
-      ChunkFile chunk = ChunkFile.read(replica, bytes -> {});
+      ChunkFile chunk;
+      try {
+        chunk = ChunkFile.read(replica, bytes -> {});
+      } catch (NoSuchFileException dropped) {
+        continue;
+      }
       long entries = 0;
       long damaged = SealedIndexStore.damage(chunk).isPresent() ? 1 : 0;
       try (EntryReader reader = EntryReader.of(chunk, message -> {})) {
@@ -126,7 +132,7 @@ public final class DirectoryCommands {
         fields.put("chunk", info.number());
         fields.put("id", info.id().toString());
         fields.put("entries", entries);
-        fields.put("bytes", Files.size(replica.resolve("data")));
+        fields.put("bytes", replica.resolve("data").toFile().length());
         fields.put("epoch", chunk.log().promised().number());
         fields.put("damaged", damaged);
         replicas.add(fields);

@@ -17,6 +17,7 @@ import dev.ringo.node.cli.Progress;
 import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,14 +84,24 @@ public final class VerifyCommand implements Callable<Integer> {
     Progress progress = new Progress(Progress.Unit.BYTES);
     progress.begin(0, total);
     for (Path events : directories) {
-      long unfinished =
-          chunks.contains(events) ? verifyChunk(events, progress) : verifyOther(events);
-      if (unfinished > 0 && !JournalLock.isHeld(directory)) {
-        damage.add(
-            events.getFileName() + ": the last " + unfinished + " bytes are not a complete event");
-      }
-      if (!FileSnapshots.check(events).damaged().isEmpty()) {
-        damage.add(events.getFileName() + ": the newest snapshot is damaged");
+      try {
+        long unfinished =
+            chunks.contains(events) ? verifyChunk(events, progress) : verifyOther(events);
+        if (unfinished > 0 && !JournalLock.isHeld(directory)) {
+          damage.add(
+              events.getFileName()
+                  + ": the last "
+                  + unfinished
+                  + " bytes are not a complete event");
+        }
+        if (!FileSnapshots.check(events).damaged().isEmpty()) {
+          damage.add(events.getFileName() + ": the newest snapshot is damaged");
+        }
+      } catch (NoSuchFileException e) {
+        // A running node may have dropped the replica.
+        if (EventReader.existsIn(events)) {
+          throw e;
+        }
       }
       bytes += sizeOf(events);
       progress.update(bytes);
@@ -98,8 +109,8 @@ public final class VerifyCommand implements Callable<Integer> {
     progress.clear();
   }
 
-  private static long sizeOf(Path events) throws IOException {
-    return Files.size(events.resolve("data"));
+  private static long sizeOf(Path events) {
+    return events.resolve("data").toFile().length();
   }
 
   private long verifyChunk(Path events, Progress progress) throws IOException {
