@@ -86,7 +86,14 @@ final class OfflineChunksTest {
       assertThat(health.state()).isEqualTo(ClusterHealth.State.SOME_UNAVAILABLE);
       assertThat(health.outage().domains()).containsExactly(accepted, awaited, unreadable);
       assertThat(health.outage().awaitedNodes()).isEqualTo(lost);
-      assertThat(await(cluster.client(0).acceptLoss(idle, AWAIT_TIMEOUT))).isZero();
+      // The client may not have reached the new leader of the metadata log yet.
+      assertThat(
+              Awaitility.await()
+                  .atMost(AWAIT_TIMEOUT)
+                  .ignoreExceptions()
+                  .until(
+                      () -> await(cluster.client(0).acceptLoss(idle, AWAIT_TIMEOUT)), any -> true))
+          .isZero();
       // The lone replica of the idle domain is copied twice, long before replace-after.
       awaitHealth(it -> it.incomplete() == 3);
 
