@@ -52,8 +52,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that the stored formats do not change unnoticed, and that others are refused. Run {@code
- * scripts/record-format} only after raising a format version.
+ * Checks that the stored formats do not change unnoticed, and that others are refused. {@code
+ * scripts/record-format} records the fixture. That of a published release is never replaced.
  *
  * <p>{@code stored-format.zip} contains the data directory of a single node that was not shut down,
  * a plain backup, a compressed and encrypted backup, and three proofs. The node had:
@@ -64,6 +64,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>{@code invoices}: a domain with a retention policy, a lock and a legal hold
  *   <li>{@code removed}: a deleted domain
  *   <li>{@code sessions}: a table with a snapshot and a deleted key
+ *   <li>{@code files}: a versioned bucket with tags, a delete marker, a blob, a multipart object
+ *       and a compacted version
  *   <li>two tokens, whose secrets were discarded
  * </ul>
  */
@@ -152,7 +154,7 @@ final class StoredFormatTest {
 
   @Test
   void thePlainBackupIsRestored() throws Exception {
-    try (RingoCluster cluster = RingoCluster.start(1)) {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
       ringo("restore", fixture.resolve("plain"), "--url", cluster.node(0).gateway());
       assertContents(cluster.node(0));
     }
@@ -160,7 +162,7 @@ final class StoredFormatTest {
 
   @Test
   void theEncryptedBackupIsRestored() throws Exception {
-    try (RingoCluster cluster = RingoCluster.start(1)) {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
       URI url = cluster.node(0).gateway();
       ringo("restore", fixture.resolve("encrypted"), "--key-file", keyFile, "--url", url);
       assertContents(cluster.node(0));
@@ -257,6 +259,7 @@ final class StoredFormatTest {
 
   private static void assertContents(LocalNode node) throws Exception {
     assertEvents(node, "events");
+    assertBucket(node);
     assertThat(values(node, "people", "bob")).containsExactly("kept");
     HttpResponse<String> erased =
         send(request(node, "data/people/ada").header("Accept", "application/json"));
@@ -269,6 +272,26 @@ final class StoredFormatTest {
     assertThat(get(node, "table/sessions/k1")).isEqualTo(value(28));
     assertThat(get(node, "table/sessions/k2")).isEqualTo(value(29));
     assertThat(send(request(node, "table/sessions/k0")).statusCode()).isEqualTo(404);
+  }
+
+  private static void assertBucket(LocalNode node) throws Exception {
+    assertThat(succeed(s3(node, "?versioning"))).contains("Enabled");
+    assertThat(succeed(s3(node, "?versions")))
+        .isEqualTo(Files.readString(fixture.resolve("versions.xml")));
+    HttpResponse<String> report = send(s3(node, "/report"));
+    assertThat(report.body()).isEqualTo("final");
+    assertThat(report.headers().firstValue("x-amz-meta-author")).contains("ada");
+    assertThat(succeed(s3(node, "/report?tagging"))).contains("state", "signed");
+    String draft = Files.readString(fixture.resolve("draft.version")).strip();
+    assertThat(succeed(s3(node, "/report?versionId=" + draft))).isEqualTo("draft");
+    assertThat(send(s3(node, "/hidden")).statusCode()).isEqualTo(404);
+    assertThat(succeed(s3(node, "/large"))).isEqualTo(blob());
+    assertThat(succeed(s3(node, "/parts")).getBytes(UTF_8))
+        .isEqualTo(("0".repeat(5 << 20) + "end").getBytes(UTF_8));
+  }
+
+  private static HttpRequest.Builder s3(LocalNode node, String path) {
+    return request(node, "s3/files" + path).header("Ringo-Command", "s3");
   }
 
   private static void assertEvents(LocalNode node, String domain) throws Exception {
