@@ -13,8 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The entries of a persistent actor, read by their offsets, which {@link EntrySerializer} provides.
- * Thread-safe. Opened on demand, and left open unless too many files are.
+ * The entries of a persistent actor, read by their offsets, which {@link
+ * dev.ringo.format.file.EntrySerializer} provides. Thread-safe. Opened on demand, and left open
+ * unless too many files are.
  */
 public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
 

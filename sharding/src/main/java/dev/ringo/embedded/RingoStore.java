@@ -28,7 +28,8 @@ public final class RingoStore {
 
   /**
    * Starts the replicas and owners of a node. Its cluster roles must be those of {@link
-   * dev.ringo.cluster.Membership#roles}. Call this once, before the first {@link RingoClient#get}.
+   * dev.ringo.cluster.Membership#roles}. Call this once, before the first {@link
+   * dev.ringo.client.RingoClient#get}.
    *
    * @throws IllegalStateException if the roles are missing
    * @throws ConfigException if a setting under {@code ringo} is invalid

@@ -140,7 +140,7 @@ final class OwnedChunk extends Replicators {
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
 
-  /** See {@link ReplicaReconciler#isOffline}. */
+  /** See {@link dev.ringo.replication.ReplicaReconciler#isOffline}. */
   boolean isOffline() {
     return placement.isOffline();
   }

@@ -3,7 +3,7 @@ package dev.ringo.format.file;
 import java.util.List;
 
 /**
- * An Akka serializer for events that contain entries in Ringo's format. {@link FileJournal} stores
+ * An Akka serializer for events that contain entries in Ringo's format. {@code FileJournal} stores
  * these entries unchanged, so that other readers of Ringo's files can read them.
  */
 public interface EntrySerializer {

@@ -79,7 +79,7 @@ public final class TimeIndex {
     return oldest[block];
   }
 
-  /** See {@link LogIndex#endBefore}. */
+  /** See {@code LogIndex.endBefore}. */
   public int endBefore(long second) {
     int entries = count;
     long[] seen = oldest;

@@ -19,7 +19,8 @@ import java.nio.ByteBuffer;
 public record EntrySummary(Role role, long id, long subject, long upload) {
 
   /**
-   * An {@link EntryKind} with the attributes that decide its effect. The order is stored on disk.
+   * An {@link dev.ringo.objects.EntryKind} with the attributes that decide its effect. The order is
+   * stored on disk.
    */
   public enum Role {
     NATIVE_VALUE,

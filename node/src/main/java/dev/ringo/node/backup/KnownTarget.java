@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param id see {@link Archive#id}; a copy of a target has the same one
  * @param cluster the id under which this cluster writes to it; empty if it has not
- * @param ledgerKey see {@link Encryption#ledgerKey}; empty if the target is not encrypted
+ * @param ledgerKey see {@code Encryption.ledgerKey}; empty if the target is not encrypted
  * @param synced the erasures that its ledger has
  * @param shared the erasures that also apply to the backups of other clusters
  */

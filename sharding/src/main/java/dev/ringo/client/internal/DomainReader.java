@@ -44,7 +44,7 @@ import java.util.function.Function;
 /**
  * Typed reads of a domain: fetches blobs and decodes keys and values.
  *
- * @param skipped see {@link Domain#skipping}
+ * @param skipped see {@link dev.ringo.client.Domain#skipping}
  */
 public record DomainReader<K, V>(
     AbstractRingoClient client,

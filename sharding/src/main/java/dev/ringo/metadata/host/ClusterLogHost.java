@@ -80,7 +80,7 @@ final class ClusterLogHost implements LogHost {
             .toList());
   }
 
-  /** Opens the replica, as after a crash. Throws an {@link UncheckedIOException}. */
+  /** Opens the replica, as after a crash. Throws an {@link java.io.UncheckedIOException}. */
   MetadataReplica open() {
     files.ifPresent(LogFiles::closeFiles);
     onSnapshot();

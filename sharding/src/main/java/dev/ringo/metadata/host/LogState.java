@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a member knows of the metadata log at one time; see {@link MetadataReplica}.
+ * What a member knows of the metadata log at one time; see {@link
+ * dev.ringo.metadata.log.MetadataReplica}.
  *
  * @param isNew whether the member has never had a log
  */

@@ -101,8 +101,8 @@ public final class MetadataLog implements Extension {
   }
 
   /**
-   * Returns the log, with its saved image. Throws a {@link JournalException} if its files cannot be
-   * opened.
+   * Returns the log, with its saved image. Throws a {@link dev.ringo.journal.JournalException} if
+   * its files cannot be opened.
    */
   public static MetadataLog get(ActorSystem<?> system) {
     return ID.apply(system);

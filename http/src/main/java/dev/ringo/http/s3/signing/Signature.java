@@ -12,7 +12,7 @@ public interface Signature {
    * Reads the signature in a request's head, without verifying it; empty if there is none.
    *
    * @param endpoints the host names whose subdomains are buckets
-   * @throws S3Exception if it is malformed
+   * @throws dev.ringo.http.s3.exchange.S3Exception if it is malformed
    */
   static Optional<Signature> in(RequestHead head, List<String> endpoints) {
     String header = head.header("authorization").orElse("");
