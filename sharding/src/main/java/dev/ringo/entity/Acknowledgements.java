@@ -61,7 +61,7 @@ final class Acknowledgements {
 
   /** Replies to a read once the ownership is confirmed, or rejects it if too many are pending. */
   void addRead(OwnerMessage.Request read, Runnable reply) {
-    if (waiting.size() >= chunk.settings().maxPending()) {
+    if (waiting.size() >= OwnerSettings.MAX_PENDING) {
       read.refuse(ReadStatus.BUSY, chunk.self());
     } else {
       add(new Object(), new Condition(0, false, chunk.ownership().read()), reply);

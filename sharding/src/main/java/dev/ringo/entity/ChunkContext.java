@@ -122,8 +122,8 @@ record ChunkContext(
   /** Whether the request would exceed the limits of this chunk or of the node. */
   boolean isBusy(int bytes, int pending) {
     long uncommitted = ownership.uncommittedBytes();
-    return (uncommitted > 0 && uncommitted + bytes > settings.maxUncommittedBytes())
+    return (uncommitted > 0 && uncommitted + bytes > OwnerSettings.MAX_UNCOMMITTED_BYTES)
         || !limits.hasCapacityFor(bytes)
-        || pending >= settings.maxPending();
+        || pending >= OwnerSettings.MAX_PENDING;
   }
 }

@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param earlierKeys idempotency keys of sealed chunks, for the owners of the next ones
  */
 record NodeLimits(
-    long maxUncommitted,
     AtomicLong uncommitted,
     Permits moves,
     AtomicLong keys,
@@ -24,10 +23,11 @@ record NodeLimits(
   /** A replica that cannot catch up blocks the moves of other chunks only for this long. */
   private static final Duration MOVE_STALL_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final long MAX_UNCOMMITTED_BYTES = 32 << 20;
+
   static NodeLimits of(MemberServices member, LocalReplicaInventory local, OwnerSettings settings) {
     long retention = DeduplicationWindowLoader.retentionSeconds(settings.deduplication());
     return new NodeLimits(
-        settings.maxUncommittedBytesOfNode(),
         new AtomicLong(),
         new Permits(MOVE_STALL_TIMEOUT),
         new AtomicLong(),
@@ -42,6 +42,6 @@ record NodeLimits(
   }
 
   boolean hasCapacityFor(long bytes) {
-    return uncommitted.get() + bytes <= maxUncommitted;
+    return uncommitted.get() + bytes <= MAX_UNCOMMITTED_BYTES;
   }
 }

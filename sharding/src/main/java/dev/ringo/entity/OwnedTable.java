@@ -67,7 +67,7 @@ final class OwnedTable implements ChunkService {
    */
   private void watch(TableWatchRequest watch) {
     watchers.expireOld();
-    if (watchers.size() < chunk.settings().maxPending()) {
+    if (watchers.size() < OwnerSettings.MAX_PENDING) {
       Condition nextChange = new Condition(watch.from().nextChangeIndex(), false, 0);
       watchers.add(watch.replyTo(), watch.request(), nextChange, () -> forward(watch));
     }

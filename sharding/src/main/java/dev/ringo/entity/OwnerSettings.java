@@ -19,9 +19,6 @@ public record OwnerSettings(
     long chunkBytes,
     long maxOverflowBytes,
     Duration rolloverTimeout,
-    long maxUncommittedBytes,
-    long maxUncommittedBytesOfNode,
-    int maxPending,
     Duration idleAfter,
     DeduplicationWindow.Limits deduplication,
     int tableWindowEntries,
@@ -32,8 +29,22 @@ public record OwnerSettings(
     Duration replyTimeout,
     Reconciliation reconciliation,
     int maxConcurrentMoves,
-    int maxConcurrentReconciliations,
-    int maxConcurrentRebalances) {
+    int maxConcurrentReconciliations) {
+
+  /** The most put batches, and separately gets, that are queued at an owner. */
+  static final int MAX_PENDING = 10_000;
+
+  /** The uncommitted bytes of a chunk above which puts are refused as busy. */
+  static final long MAX_UNCOMMITTED_BYTES = 5 << 20;
+
+  /** Shards that move at once after the ring changes, unless their node is leaving. */
+  static final int MAX_CONCURRENT_REBALANCES = 1;
+
+  /** The target size of a replication message. An entry is never split. */
+  private static final int BATCH_BYTES = 640 << 10;
+
+  /** Committed bytes kept for a slow replica. Beyond them, it catches up from another one. */
+  private static final int QUEUE_BYTES = 640 << 10;
 
   /**
    * Timeouts for replica reconciliation.
@@ -75,18 +86,13 @@ public record OwnerSettings(
         domain.getBytes("chunk-size"),
         domain.getBytes("max-chunk-overflow"),
         domain.getDuration("rollover-timeout"),
-        domain.getBytes("max-uncommitted-bytes"),
-        domain.getBytes("max-uncommitted-bytes-per-node"),
-        domain.getInt("max-pending"),
         domain.getDuration("passivate-after"),
         new DeduplicationWindow.Limits(
             domain.getInt("deduplication-window"),
             (int) Math.min(domain.getInt("idempotency-keys"), keysInHeap()),
             domain.getDuration("idempotency-period").toSeconds()),
         section.atLeastOne("table.deduplication-window"),
-        new Replicator.Limits(
-            (int) Math.min(replication.getBytes("batch-bytes"), frame / 2),
-            replication.getBytes("queue-bytes").intValue()),
+        new Replicator.Limits((int) Math.min(BATCH_BYTES, frame / 2), QUEUE_BYTES),
         replication.getDuration("resend-after"),
         replication.getDuration("takeover-timeout"),
         replication.getDuration("stall-timeout"),
@@ -96,8 +102,7 @@ public record OwnerSettings(
             replication.getDuration("max-replica-lag"),
             ringo.getBoolean("store.on-disk")),
         section.atLeastOne("replication.max-concurrent-moves"),
-        section.atLeastOne("replication.max-concurrent-reconciliations"),
-        section.atLeastOne("domain.rebalance-parallelism"));
+        section.atLeastOne("replication.max-concurrent-reconciliations"));
   }
 
   /** Returns the number of idempotency keys that fit into a fifth of the heap. */

@@ -56,7 +56,7 @@ public final class Owners {
                     view,
                     member.connectivity(),
                     Cluster.get(member.system()).selfMember().address(),
-                    settings.maxConcurrentRebalances()));
+                    OwnerSettings.MAX_CONCURRENT_REBALANCES));
     region = ClusterSharding.get(member.system()).init(entity);
     transport = member.transport();
   }

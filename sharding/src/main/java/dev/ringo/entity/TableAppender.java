@@ -106,7 +106,7 @@ final class TableAppender {
                   .flatMap(replica -> replica.table().get(key, upTo))
                   .map(entry -> new Newest(entry.version(), entry.isTombstone()))
                   .orElse(Newest.NONE));
-    } else if (parked.size() >= chunk.settings().maxPending()) {
+    } else if (parked.size() >= OwnerSettings.MAX_PENDING) {
       write.replyTo().tell(TableWritten.of(write, chunk.self(), TableStatus.BUSY));
     } else {
       lastRequest++;

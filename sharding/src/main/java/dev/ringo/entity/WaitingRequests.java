@@ -79,7 +79,7 @@ final class WaitingRequests {
   boolean add(Request request) {
     if (request instanceof CreateChunk create && !admit(create)) {
       return false;
-    } else if (queue.size() >= settings.maxPending() || bytes + request.bytes() > MAX_BYTES) {
+    } else if (queue.size() >= OwnerSettings.MAX_PENDING || bytes + request.bytes() > MAX_BYTES) {
       request.refuse(ReadStatus.BUSY, self);
       return false;
     }

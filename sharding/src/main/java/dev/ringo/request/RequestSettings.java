@@ -12,6 +12,11 @@ public record RequestSettings(
     long maxQueuedBytes,
     int maxOutstanding) {
 
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
+
+  /** The target size of a batch of puts. At 128 KiB, the throughput of large values halves. */
+  private static final int BATCH_BYTES = 640 << 10;
+
   /** Reads {@code ringo.client}. A batch takes at most half of the largest frame. */
   public static RequestSettings from(Config config) {
     Config client = config.getConfig("ringo.client");
@@ -19,8 +24,8 @@ public record RequestSettings(
     return new RequestSettings(
         client.getDuration("attempt-timeout"),
         client.getDuration("failover-attempt-timeout"),
-        client.getDuration("retry-backoff"),
-        (int) Math.min(client.getBytes("batch-bytes"), frame / 2),
+        RETRY_BACKOFF,
+        (int) Math.min(BATCH_BYTES, frame / 2),
         client.getBytes("max-queued-bytes"),
         client.getInt("max-outstanding"));
   }

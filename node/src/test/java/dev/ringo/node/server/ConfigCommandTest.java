@@ -44,8 +44,8 @@ final class ConfigCommandTest {
             "ringo.value.max 2 KiB " + file + ": 3",
             "ringo.domain.replicas 4 --set",
             "ringo.http.port 15000 default")
-        .noneMatch(line -> line.startsWith("ringo.client.retry-backoff"));
-    assertThat(lines("config", "--all")).contains("ringo.client.retry-backoff 100 ms default");
+        .noneMatch(line -> line.startsWith("ringo.client.attempt-timeout"));
+    assertThat(lines("config", "--all")).contains("ringo.client.attempt-timeout 1 s default");
   }
 
   @Test

@@ -22,6 +22,9 @@ import java.nio.file.Path;
 public record LocalBlobs(
     BlobFiles files, ActorRef<BlobHost.Command> host, ReplicationThrottle throttle) {
 
+  /** Each fetch from another node takes about 1 MiB of memory. */
+  private static final int MAX_CONCURRENT_FETCHES = 8;
+
   /** Starts to serve and pull blobs in the journal's directory, which is open already. */
   public static LocalBlobs start(
       MemberServices member,
@@ -49,7 +52,7 @@ public record LocalBlobs(
                     self,
                     files,
                     BlobNodes.of(member.view(), member.rpc()),
-                    ringo.getInt("value.max-concurrent-fetches"),
+                    MAX_CONCURRENT_FETCHES,
                     new OrphanBlobCleaner(names),
                     throttle),
                 BlobHost.NAME,

@@ -12,19 +12,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} lists exactly the settings for operators, with their defaults. */
+/**
+ * The pages for operators and for contributors together list each setting once, with its default.
+ */
 final class ConfigurationPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+  private static final Path INTERNAL_PAGE = PAGE.resolveSibling("internal-settings.md");
 
   /** Matches the key, the default, its unit, the default on disk, and the meaning. */
   private static final Pattern ROW =
       Pattern.compile(
           "\\| `(ringo\\.[^`]+)` \\| `([^`]*)`( \\w+)?(?:, on disk `([^`]+)`)? \\| (\\S.*) \\|");
 
-  /** Keys that are not for operators. They are no constants because Akka reads them. */
+  /** Keys that neither page lists. They are no constants because Akka reads them. */
   private static final Pattern INTERNAL =
       Pattern.compile(
           String.join(
@@ -33,12 +37,13 @@ final class ConfigurationPageTest {
               "ringo\\.(journal\\.(file|snapshot)|store\\.(table-)?snapshots)\\..+",
               "ringo\\.memory-(journal|snapshots)\\..+",
               "ringo\\.\\w+\\.dispatcher\\..+",
-              "ringo\\.http\\.server\\.(?!idle-timeout|backlog|server-header).+"));
+              "ringo\\.http\\.server\\.(?!idle-timeout|backlog).+"));
 
   private record Row(String key, String byDefault, String unit, String onDisk) {}
 
   private static List<Row> rows() throws IOException {
-    return Files.readAllLines(PAGE).stream()
+    return Stream.concat(
+            Files.readAllLines(PAGE).stream(), Files.readAllLines(INTERNAL_PAGE).stream())
         .filter(line -> line.startsWith("| `ringo."))
         .map(ConfigurationPageTest::row)
         .toList();
@@ -65,7 +70,7 @@ final class ConfigurationPageTest {
   }
 
   @Test
-  void everyKeyForOperatorsHasOneRowWithItsDefault() throws IOException {
+  void everyKeyHasOneRowWithItsDefault() throws IOException {
     assertThat(rows().stream().map(Row::key)).doesNotHaveDuplicates();
     Map<String, String> documented = new TreeMap<>();
     rows().forEach(row -> documented.put(row.key(), row.byDefault()));

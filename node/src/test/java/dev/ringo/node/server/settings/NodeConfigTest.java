@@ -85,7 +85,8 @@ final class NodeConfigTest {
   void anAssignmentWinsOverTheFile(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(
-            directory.resolve("c"), "ringo.domain { replicas = 5, max-pending = ${n} }, n = 7");
+            directory.resolve("c"),
+            "ringo.domain { replicas = 5, idempotency-keys = ${n} }, n = 7");
     NodeOptions options =
         new NodeOptions(
             NodeId.random(),
@@ -96,7 +97,7 @@ final class NodeConfigTest {
             List.of("ringo.domain.replicas=1"));
     Config config = NodeConfig.of(options, List.of());
     assertThat(config.getInt("ringo.domain.replicas")).isEqualTo(1);
-    assertThat(config.getInt("ringo.domain.max-pending")).isEqualTo(7);
+    assertThat(config.getInt("ringo.domain.idempotency-keys")).isEqualTo(7);
   }
 
   @Test

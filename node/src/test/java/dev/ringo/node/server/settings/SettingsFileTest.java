@@ -87,7 +87,7 @@ final class SettingsFileTest {
         pod.host = a
         https.port = 443
         akka.actor.serializers.proto3 = my.Serializer
-        ringo { domain.replicas = ${mine}, client.retry-backoff = 1 s, value.max = 1 MiB }
+        ringo { domain.replicas = ${mine}, client.attempt-timeout = 2 s, value.max = 1 MiB }
         akka.actor.my-dispatcher.type = Dispatcher
         akka.cluster.role.store.min-nr-of-members = 1
         akka.kafka.consumer.poll-interval = 1 s
