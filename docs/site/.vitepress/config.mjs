@@ -154,7 +154,7 @@ export default defineConfig({
       group('Performance and reliability', ['docs/performance', 'docs/reliability', 'docs/known-issues']),
       group(
         'Contributors',
-        ['CONTRIBUTING', 'docs/architecture', 'docs/protocols', 'docs/testing', 'CHANGELOG'],
+        ['CONTRIBUTING', 'docs/architecture', 'docs/protocols', 'docs/testing', 'docs/internal-settings', 'SECURITY', 'CHANGELOG'],
         [{ ...group('Decisions', decisions), collapsed: true }],
       ),
     ],
