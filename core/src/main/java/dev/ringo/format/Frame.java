@@ -52,7 +52,7 @@ public final class Frame {
   /** Marks a batch that holds the compacted contents of a range of a table's log. */
   public static final int COMPACTED = 16384;
 
-  /** With {@link #SKIP}: the frame that replaces an erased entry, see {@link ErasedEntry}. */
+  /** With {@link #SKIP}: the {@link Placeholder} of an erased or dead entry. */
   public static final int ERASED = 32768;
 
   /** The only frame of a snapshot's file. */

@@ -3,8 +3,8 @@ package dev.ringo.proof;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.objects.Attributes;
@@ -66,7 +66,7 @@ public record ProvenEntry(
               && (isReference(scan)
                   ? whole == known && hasDigests(scan, value)
                   : known.length == valueAt)
-              && isIn(chunk, MerkleTree.leaf(ErasedEntry.hash(whole, 0, whole.length)));
+              && isIn(chunk, MerkleTree.leaf(Placeholder.hash(whole, 0, whole.length)));
       return isValid ? Optional.of(scan) : Optional.empty();
     } catch (DamagedEntryException e) {
       return Optional.empty();

@@ -12,9 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.EntryStub;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.AppendRefused;
@@ -75,9 +74,9 @@ class ReplicaLogTest {
             1,
             1,
             Batch.Kind.DATA,
-            ErasedEntry.of(ErasedEntry.hash(entry, 0, entry.length), entry.length));
-    Batch stub = new Batch(epoch(1), 2, 1, Batch.Kind.DATA, EntryStub.of(entry));
-    take(append(1, LogPosition.ORIGIN, 0, erased, stub));
+            Placeholder.padded(Placeholder.hash(entry, 0, entry.length), entry.length));
+    Batch placeholder = new Batch(epoch(1), 2, 1, Batch.Kind.DATA, Placeholder.compact(entry));
+    take(append(1, LogPosition.ORIGIN, 0, erased, placeholder));
     assertThat(replica.log().last()).isEqualTo(2);
   }
 

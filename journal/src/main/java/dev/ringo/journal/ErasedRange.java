@@ -3,7 +3,7 @@ package dev.ringo.journal;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Placeholder;
 import java.util.Optional;
 
 /**
@@ -22,7 +22,7 @@ public record ErasedRange(
     return new ErasedRange(
         offset,
         entry.length,
-        ErasedEntry.hash(entry, 0, entry.length),
+        Placeholder.hash(entry, 0, entry.length),
         scan.storedBytes(),
         blobRef(scan));
   }

@@ -1,10 +1,10 @@
 package dev.ringo.journal;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FrameReader;
 import java.io.IOException;
@@ -136,7 +136,7 @@ final class Erasure {
           int length = in.int32();
           byte[] hash = in.bytes();
           if (offset + length <= file.size()) {
-            Disk.writeAll(file, offset, ByteBuffer.wrap(ErasedEntry.of(hash, length)));
+            Disk.writeAll(file, offset, ByteBuffer.wrap(Placeholder.padded(hash, length)));
           }
         }
         file.force(false);

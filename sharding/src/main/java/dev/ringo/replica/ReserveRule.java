@@ -3,8 +3,8 @@ package dev.ringo.replica;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.objects.Attributes;
 import dev.ringo.replication.Batch;
@@ -23,8 +23,10 @@ public final class ReserveRule {
       // Erasure, expiry and backups keep their records in the built-in tables.
       return frame.has(Frame.TOMBSTONE) || BuiltInTables.ALL.contains(chunk.domain().baseName());
     }
-    // A replica that lags needs the stubs of the others before it can be compacted itself.
-    return EntryStub.isStub(frame) || (frame.valueLength() == 0 && isNewDeletion(entry));
+    // A replica that lags needs the compacted entries of the others before it can be compacted
+    // itself.
+    return (frame.has(Frame.ERASED) && frame.length() <= Placeholder.COMPACT_BYTES)
+        || (frame.valueLength() == 0 && isNewDeletion(entry));
   }
 
   /** A restored deletion must not overtake the refused value that it deletes. */

@@ -2,7 +2,7 @@ package dev.ringo.storage.log;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Placeholder;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.replication.Batch;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ public final class LeafHashes {
 
   private static void hashEntries(Batch batch, List<byte[]> hashes) {
     for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
-      hashes.add(MerkleTree.leaf(ErasedEntry.hash(batch.bytes(), scan.start(), scan.end())));
+      hashes.add(MerkleTree.leaf(Placeholder.hash(batch.bytes(), scan.start(), scan.end())));
     }
   }
 

@@ -261,7 +261,10 @@ final class BucketCompaction {
     }
   }
 
-  /** A put with an idempotency key may be repeated after its timeout, and a stub lacks that key. */
+  /**
+   * A put with an idempotency key may be repeated after its timeout, and a placeholder lacks that
+   * key.
+   */
   private boolean mayBeRepeated(PublishedReplica replica, BitSet indexes) {
     long since = actors.member().clock().now().minus(normalDelay).getEpochSecond();
     return indexes.stream()

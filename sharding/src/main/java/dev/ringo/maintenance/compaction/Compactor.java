@@ -250,7 +250,7 @@ public final class Compactor {
         attempt(entry.domain(), () -> buckets.get(entry.domain()).poll(end));
       }
     }
-    // Only a compacted replica can repair a stub.
+    // Only a compacted replica can repair a compacted entry.
     local.damaged().stream()
         .filter(PublishedReplica::isClosed)
         .map(PublishedReplica::info)

@@ -4,7 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.EntryStub;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.maintenance.erasure.ReplicaActors;
@@ -33,8 +34,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Replaces the dead entries of a closed replica by stubs. On disk, a new data file atomically
- * replaces the old one, and the blobs are deleted after that. Blocks its thread.
+ * Replaces the dead entries of a closed replica by placeholders. On disk, a new data file
+ * atomically replaces the old one, and the blobs are deleted after that. Blocks its thread.
  */
 public final class ReplicaRewrite {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
@@ -145,7 +146,8 @@ public final class ReplicaRewrite {
           dead.get(Math.toIntExact(index)) && replica.log().epochAt(index).equals(batch.epoch());
       scan.blobRef().ifPresent(blob -> (isDead ? deadBlobs : liveBlobs).add(blob.name()));
       byte[] entry = scan.toByteArray();
-      bytes.writeBytes(isDead || EntryStub.isStub(scan.frame()) ? EntryStub.of(entry) : entry);
+      bytes.writeBytes(
+          isDead || scan.frame().has(Frame.ERASED) ? Placeholder.compact(entry) : entry);
     }
     return new Batch(
         batch.epoch(), batch.first(), batch.count(), batch.kind(), bytes.toByteArray());

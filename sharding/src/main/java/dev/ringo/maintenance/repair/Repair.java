@@ -1,8 +1,8 @@
 package dev.ringo.maintenance.repair;
 
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.replica.store.PublishedReplica;
@@ -66,8 +66,8 @@ final class Repair {
     boolean isGapComplete = isGap && next > damage.last();
     boolean fits =
         isGapComplete
-            ? EntryStub.fit(bytes(), damage.bytes()).isPresent()
-            : bytes.size() <= damage.bytes() || EntryStub.minLength(bytes()) <= damage.bytes();
+            ? Placeholder.fit(bytes(), damage.bytes()).isPresent()
+            : bytes.size() <= damage.bytes() || Placeholder.minLength(bytes()) <= damage.bytes();
     return !isFirst && fits;
   }
 
@@ -76,7 +76,7 @@ final class Repair {
    * less compacted than their source. Returns false if the entries do not fit.
    */
   boolean fitInto(EntryFile data) {
-    Optional<byte[]> fitted = EntryStub.fit(bytes(), isGap ? damage.bytes() : entryLength(data));
+    Optional<byte[]> fitted = Placeholder.fit(bytes(), isGap ? damage.bytes() : entryLength(data));
     if (fitted.isPresent()) {
       bytes.reset();
       bytes.writeBytes(fitted.get());
@@ -86,9 +86,9 @@ final class Repair {
 
   /** An entry has its original length, unless the next entry or a trailer begins earlier. */
   private int entryLength(EntryFile data) {
-    int max = Math.min(damage.bytes(), EntryStub.originalLength(bytes()));
+    int max = Math.min(damage.bytes(), Placeholder.originalLength(bytes()));
     byte[] existing = data.read(damage.offset(), max + Frame.OVERHEAD + Long.BYTES);
-    return IntStream.range(EntryStub.BYTES, max)
+    return IntStream.range(Placeholder.COMPACT_BYTES, max)
         .filter(at -> Trailer.beginsAt(existing, at, damage.offset() + at))
         .findFirst()
         .orElse(max);

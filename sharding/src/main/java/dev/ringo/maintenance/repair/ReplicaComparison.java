@@ -1,7 +1,7 @@
 package dev.ringo.maintenance.repair;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Placeholder;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.PublishedReplica;
@@ -162,6 +162,6 @@ record ReplicaComparison(
 
   /** Returns a hash of an entry that is unaffected by erasure. */
   private static byte[] hash(byte[] entry) {
-    return ErasedEntry.hash(entry, 0, entry.length);
+    return Placeholder.hash(entry, 0, entry.length);
   }
 }

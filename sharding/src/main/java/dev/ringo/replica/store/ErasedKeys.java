@@ -5,8 +5,8 @@ import com.typesafe.config.Config;
 import dev.ringo.cluster.Membership;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureFile;
 import dev.ringo.journal.FileJournal;
@@ -202,8 +202,8 @@ public final class ErasedKeys {
       if (isErased(chunk, scan.frame())) {
         bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
         int length = scan.end() - scan.start();
-        byte[] hash = ErasedEntry.hash(bytes, scan.start(), scan.end());
-        System.arraycopy(ErasedEntry.of(hash, length), 0, bytes, scan.start(), length);
+        byte[] hash = Placeholder.hash(bytes, scan.start(), scan.end());
+        System.arraycopy(Placeholder.padded(hash, length), 0, bytes, scan.start(), length);
       }
     }
     return bytes == batch.bytes()

@@ -10,9 +10,9 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
-import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileJournal;
@@ -152,7 +152,7 @@ final class ReplicaRewriteTest {
     ChunkId chunk = ChunkId.of(0, bucket);
     Path data = FileJournal.directory(system).resolve(chunk.directoryName()).resolve("data");
     StoredLog log = closed(system, bucket).stored();
-    byte[] stub = EntryStub.of(log.entryAt(index).toByteArray());
+    byte[] placeholder = Placeholder.compact(log.entryAt(index).toByteArray());
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.WRITE)) {
       Disk.writeAll(file, log.offsetOf(index), ByteBuffer.allocate(Frame.OVERHEAD));
     }
@@ -162,8 +162,10 @@ final class ReplicaRewriteTest {
     }
     eventually(
         () ->
-            assertThat(EntryStub.of(closed(system, bucket).stored().entryAt(index).toByteArray()))
-                .isEqualTo(stub));
+            assertThat(
+                    Placeholder.compact(
+                        closed(system, bucket).stored().entryAt(index).toByteArray()))
+                .isEqualTo(placeholder));
     assertThat(FileCheck.part(system, chunk.directoryName(), 0, Integer.MAX_VALUE).damaged())
         .isEmpty();
   }
@@ -189,8 +191,8 @@ final class ReplicaRewriteTest {
   }
 
   @Test
-  void aStubIsRepaired() throws Exception {
-    DomainName bucket = fill(cluster.system(0), "stubs");
+  void aPlaceholderIsRepaired() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "placeholders");
     BitSet dead = compact(cluster.system(0), bucket);
     assertThat(compact(cluster.system(1), bucket)).isEqualTo(dead);
     assertRepaired(cluster.system(1), bucket, dead.nextSetBit(0), false);

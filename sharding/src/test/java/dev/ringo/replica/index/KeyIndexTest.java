@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Placeholder;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
 import dev.ringo.replica.store.BackgroundTask;
@@ -155,7 +155,7 @@ class KeyIndexTest {
   }
 
   private static byte[] erased(byte[] entry) {
-    return ErasedEntry.of(ErasedEntry.hash(entry, 0, entry.length), entry.length);
+    return Placeholder.padded(Placeholder.hash(entry, 0, entry.length), entry.length);
   }
 
   /** Writes and publishes a closed replica. An entry with the key "cut" is truncated again. */

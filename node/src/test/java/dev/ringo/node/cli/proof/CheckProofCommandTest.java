@@ -7,9 +7,9 @@ import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.node.CommandRun;
@@ -74,7 +74,7 @@ final class CheckProofCommandTest {
   private MerkleTree.Hashes hashes() {
     List<byte[]> leaves =
         entries.stream()
-            .map(entry -> MerkleTree.leaf(ErasedEntry.hash(entry, 0, entry.length)))
+            .map(entry -> MerkleTree.leaf(Placeholder.hash(entry, 0, entry.length)))
             .toList();
     return (from, to) -> MerkleTree.root(leaves.subList((int) from, (int) to));
   }
@@ -183,7 +183,7 @@ final class CheckProofCommandTest {
   @Test
   void aHashInPlaceOfAnErasedEntryProvesNoOtherValue() throws IOException {
     byte[] entry = entries.get(10);
-    ByteBuffer hash = ByteBuffer.wrap(ErasedEntry.hash(entry, 0, entry.length));
+    ByteBuffer hash = ByteBuffer.wrap(Placeholder.hash(entry, 0, entry.length));
     EntryId firstOfHash = new EntryId(hash.getLong());
     byte[] rest = new byte[hash.remaining()];
     hash.get(rest);
