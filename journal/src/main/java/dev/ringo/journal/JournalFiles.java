@@ -77,7 +77,7 @@ final class JournalFiles implements Extension, AutoCloseable {
         // Most replicas of domains are passivated: see recoverDirectory.
         found
             .filter(path -> !path.getFileName().toString().startsWith(ChunkId.DIRECTORY_PREFIX))
-            .filter(EventReader::existsIn)
+            .filter(path -> EventReader.existsIn(path) || isQuarantined(path))
             .forEach(directory -> deleteTempFiles(directory, ""));
       }
       String before =
@@ -114,6 +114,10 @@ final class JournalFiles implements Extension, AutoCloseable {
 
   static JournalFiles get(ClassicActorSystemProvider system) {
     return ID.get(system);
+  }
+
+  private static boolean isQuarantined(Path path) {
+    return path.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX);
   }
 
   private static String nameOf(Fsync fsync) {
@@ -242,8 +246,8 @@ final class JournalFiles implements Extension, AutoCloseable {
 
   /** Whether a file or directory of the journal has events. */
   private static boolean hasEvents(Path path) {
-    boolean isQuarantined = path.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX);
-    return !isQuarantined && EventReader.existsIn(path);
+
+    return !isQuarantined(path) && EventReader.existsIn(path);
   }
 
   private void forceAll() {

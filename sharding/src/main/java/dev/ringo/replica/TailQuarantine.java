@@ -6,6 +6,7 @@ import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventCodec;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.FileAccess;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
@@ -21,17 +22,22 @@ import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.ReplicaEventSerializer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -48,7 +54,7 @@ public final class TailQuarantine {
   private static final Logger LOG = LoggerFactory.getLogger(TailQuarantine.class);
 
   /** Distinguishes the name of a tail's directory from that of a whole replica. */
-  private static final String MARKER = "tail";
+  private static final String SUFFIX = "-tail";
 
   private record Tail(long keep, LogPosition last) {}
 
@@ -105,11 +111,16 @@ public final class TailQuarantine {
       return;
     }
     Path root = FileJournal.directory(system);
-    String name = newName(replica.info(), tail.stream().anyMatch(TailQuarantine::hasBlob));
+    ChunkId chunk = replica.info().id();
+    String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis() + SUFFIX;
     Path directory = Files.createDirectory(root.resolve(name));
     try {
-      InfoFile.write(directory, Map.of("persistenceId", replica.info().id().directoryName()));
-      Disk.write(directory.resolve(EventReader.DATA_FILE), file -> write(file, replica, tail));
+      InfoFile.write(directory, Map.of("persistenceId", chunk.directoryName()));
+      Disk.replace(directory.resolve(EventReader.DATA_FILE), file -> write(file, replica, tail));
+      // After the entries, through which an erasure finds the blobs.
+      for (String blob : blobNamesIn(tail)) {
+        keepBlob(root.resolve(chunk.directoryName()).resolve(blob), directory.resolve(blob));
+      }
       Disk.forceDirectory(directory);
       Disk.forceDirectory(root);
     } catch (IOException e) {
@@ -125,16 +136,9 @@ public final class TailQuarantine {
         name);
   }
 
-  /** Returns a name for a tail's directory. One that ends in a digit keeps the chunk's blobs. */
-  static String newName(ChunkInfo chunk, boolean hasBlobs) {
-    long now = System.currentTimeMillis();
-    String suffix = hasBlobs ? MARKER + "-" + now : now + "-" + MARKER;
-    return FileJournal.QUARANTINE_PREFIX + chunk.id() + "." + suffix;
-  }
-
   /** Whether a quarantined directory has a tail, rather than a whole replica. */
   public static boolean isTail(Path directory) {
-    return directory.getFileName().toString().contains(MARKER);
+    return directory.getFileName().toString().endsWith(SUFFIX);
   }
 
   /** Returns the readable entries, numbered from 1. Owners limit the size of uncommitted ones. */
@@ -157,13 +161,21 @@ public final class TailQuarantine {
     return replica.info().isTable() ? tail : erased.without(replica.info(), tail);
   }
 
-  private static boolean hasBlob(Batch batch) {
-    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
-      if (scan.blobRef().isPresent()) {
-        return true;
+  private static Set<String> blobNamesIn(List<Batch> tail) {
+    Set<String> names = new HashSet<>();
+    for (Batch batch : tail) {
+      for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+        scan.blobRef().ifPresent(blob -> names.add(blob.name()));
       }
     }
-    return false;
+    return names;
+  }
+
+  /** Links or copies a blob, which is about to become an orphan in its replica's directory. */
+  private static void keepBlob(Path blob, Path kept) throws IOException {
+    if (Files.exists(blob) && !new FileAccess().link(kept, blob)) {
+      Disk.write(kept, file -> Files.copy(blob, Channels.newOutputStream(file)));
+    }
   }
 
   private static void write(FileChannel file, PublishedReplica replica, List<Batch> tail)
@@ -194,7 +206,7 @@ public final class TailQuarantine {
   /** Deletes the tails of chunks that were deleted or have expired. Blocks, and logs failures. */
   public static void deleteRemoved(Path root, Predicate<ChunkInfo> isRemoved) {
     try (DirectoryStream<Path> tails =
-        Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + MARKER + "*")) {
+        Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + SUFFIX)) {
       for (Path directory : tails) {
         if (ChunkFile.infoOf(directory).filter(isRemoved).isPresent()) {
           delete(directory);
@@ -206,6 +218,9 @@ public final class TailQuarantine {
   }
 
   private static void delete(Path directory) throws IOException {
+    for (Path blob : BlobFiles.blobsIn(directory)) {
+      Files.deleteIfExists(blob);
+    }
     Files.deleteIfExists(directory.resolve(EventReader.DATA_FILE));
     Files.deleteIfExists(directory.resolve(InfoFile.NAME));
     Files.delete(directory);

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.replica.Replica.ClaimReply;
@@ -29,6 +33,7 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.StoredLog;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -153,14 +158,38 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aTailKeepsLargeValuesOnlyUntilItsChunkIsRemoved() throws IOException {
+  void aTailKeepsOnlyItsOwnLargeValuesUntilItsChunkIsRemoved() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
-    Path tail = Files.createDirectory(directory.resolve(TailQuarantine.newName(CHUNK, true)));
-    Files.copy(data(), tail.resolve("data"));
-    assertThat(BlobFiles.hasQuarantinedReplica(data().getParent())).isTrue();
+    ValueDigest digest = new ValueDigest();
+    digest.add(StandardCharsets.UTF_8.encode("large"));
+    BlobRef blob = digest.describe(EntryId.at(1_000));
+    files.link(
+        files.fileOf(CHUNK.id(), blob.name()),
+        Files.writeString(directory.resolve("upload"), "large"));
+    assertThat(files.holds(CHUNK.id(), blob)).isTrue();
+    Files.writeString(files.fileOf(CHUNK.id(), "value-1-00000002"), "orphan");
+    ByteArrayOutputStream entry = new ByteArrayOutputStream();
+    entry.writeBytes(blob.metadataFrame());
+    entry.writeBytes(blob.frame(EntryId.at(1_000), new byte[] {'a'}));
+    append(EPOCH, 1, entry.toByteArray());
+    append(new Epoch(4, 7), 1, entry("a", "2"));
+
+    files.deleteUnreferenced(CHUNK.id(), LocalReplicaInventory::blobNamesIn);
+    assertThat(BlobFiles.blobsIn(data().getParent())).isEmpty();
+    Path tail = directory.toFile().listFiles((in, name) -> name.startsWith("damaged."))[0].toPath();
+    assertThat(tail.resolve(blob.name())).hasContent("large");
 
     TailQuarantine.deleteRemoved(directory, CHUNK::equals);
-    assertThat(BlobFiles.hasQuarantinedReplica(data().getParent())).isFalse();
+    assertThat(tail).doesNotExist();
+  }
+
+  @Test
+  void aHalfWrittenTailIsDeletedAtTheNextStart() throws IOException {
+    Path tail = Files.createDirectory(directory.resolve("damaged." + CHUNK.id() + ".1-tail"));
+    Files.writeString(tail.resolve("data" + Disk.TEMP_SUFFIX), "secret");
+    restart();
+    find();
+    assertThat(tail).isEmptyDirectory();
   }
 
   @Test

@@ -34,6 +34,7 @@ import dev.ringo.request.object.Content;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.testkit.harness.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -391,9 +392,13 @@ final class SalvageTest {
     cluster.restart(0);
     deleteObject("deleted");
     putObject("overwritten", "2");
+    put("large", LARGE);
     // Its append records the commit of the others.
     putObject("new", "1");
     Path lost = rollBackTo(before);
+    assertThat(salvage(tailWithItsBlob(lost))).isZero();
+    assertThat(entries("events")).hasSize(1);
+
     Path tail = Files.createDirectory(lost.resolve("damaged." + ChunkId.of(0, BUCKET) + ".1-tail"));
     Files.copy(ChunkFile.of(lost, BUCKET, 0).resolve("data"), tail.resolve("data"));
 
@@ -435,6 +440,15 @@ final class SalvageTest {
     assertThat(entries("bucket")).containsExactly("object=2");
   }
 
+  private static Path tailWithItsBlob(Path node) throws IOException {
+    Path replica = ChunkFile.of(node, EVENTS, 0);
+    Path tail = Files.createDirectory(node.resolve("damaged." + ChunkId.of(0, EVENTS) + ".1-tail"));
+    Path blob = BlobFiles.blobsIn(replica).get(0);
+    Files.copy(replica.resolve("data"), tail.resolve("data"));
+    Files.move(blob, tail.resolve(blob.getFileName()));
+    return tail;
+  }
+
   /** Restarts the only node from an earlier copy, and returns a copy of what it had. */
   private Path rollBackTo(Path before) throws IOException {
     Path lost = stopAndCopy(0, "lost");
@@ -456,6 +470,7 @@ final class SalvageTest {
     Path lost = stopAndCopy(0, "lost");
     Directories.delete(directory(0));
     Files.move(before, directory(0));
+    Files.delete(BlobFiles.blobsIn(ChunkFile.of(lost, EVENTS, 0)).get(0));
     Files.move(
         ChunkFile.of(lost, EVENTS, 0),
         directory(0).resolve("damaged." + ChunkId.of(0, EVENTS) + ".1"));

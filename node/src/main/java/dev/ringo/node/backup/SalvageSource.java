@@ -186,7 +186,10 @@ final class SalvageSource {
         .findFirst();
   }
 
-  /** Finds an intact copy of a large value. Quarantine leaves these in the chunk's directory. */
+  /**
+   * Finds an intact copy of a large value. Quarantine leaves these in the chunk's directory, but a
+   * tail has its own.
+   */
   Optional<StoredBlob> findIntact(ChunkInfo chunk, StoredBlob blob) throws IOException {
     for (Path node : nodes) {
       StoredBlob copy = blob.in(node.resolve(chunk.id().directoryName()));
@@ -194,6 +197,6 @@ final class SalvageSource {
         return Optional.of(copy);
       }
     }
-    return Optional.empty();
+    return blob.damage().isEmpty() ? Optional.of(blob) : Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package dev.ringo.maintenance.erasure;
 import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
@@ -310,10 +311,14 @@ final class ErasurePass {
         for (String name : SealedIndexStore.FILES) {
           Files.deleteIfExists(directory.resolve(name));
         }
+        for (BlobRef blob : ranges.stream().flatMap(range -> range.blob().stream()).toList()) {
+          values.delete(chunk, blob.name());
+          // A saved tail has its own link.
+          Files.deleteIfExists(directory.resolve(blob.name()));
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      ranges.forEach(range -> range.blob().ifPresent(value -> values.delete(chunk, value.name())));
     };
   }
 

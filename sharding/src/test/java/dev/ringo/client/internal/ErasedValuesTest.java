@@ -53,7 +53,6 @@ import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,9 +245,12 @@ final class ErasedValuesTest {
                       NAME, bytes("k"), new byte[300_000], PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       Path chunk = node.path().resolve(ChunkId.of(0, NAME).directoryName());
-      try (DirectoryStream<Path> values = Files.newDirectoryStream(chunk, "value-*")) {
-        Files.delete(values.iterator().next());
-      }
+      // Only a saved tail still has the blob.
+      Path tail =
+          Files.createDirectory(node.path().resolve("damaged." + ChunkId.of(0, NAME) + ".1-tail"));
+      Path blob = BlobFiles.blobsIn(chunk).get(0);
+      Files.copy(chunk.resolve("data"), tail.resolve("data"));
+      Files.move(blob, tail.resolve(blob.getFileName()));
       StoreHealth health = Services.of(cluster.system(0)).local().health();
       Callable<Long> damaged =
           () -> health.report(Services.of(cluster.system(0)).local()).damaged();
@@ -257,6 +259,7 @@ final class ErasedValuesTest {
 
       await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(damaged, count -> count == 0);
+      assertThat(BlobFiles.blobsIn(tail)).isEmpty();
     }
   }
 
