@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Holds back a request until this member knows whether its domain exists, and with which bucket
@@ -117,28 +116,19 @@ public final class PolicyGate {
     return refusal.filter(failure -> !failure.equals(Failure.NO_SUCH_DOMAIN));
   }
 
-  /** Sends a get or a key listing. One that may be stale does not wait if the domain is known. */
-  public <T> CompletionStage<T> lookUp(
-      DomainName domain,
-      GetOptions options,
-      Function<Failure, T> failed,
-      Supplier<CompletionStage<T>> read) {
-    return options.read() == GetOptions.Read.ANY && catalog.find(domain).isPresent()
-        ? read.get()
-        : scan(domain, options, failed, read);
-  }
-
   /**
-   * Reads a page of a scan. Even a stale one must allow for compaction. A minority needs no lease.
+   * Sends a read of a domain with the rest of its timeout. Even one that may be stale must allow
+   * for erasures and compaction. A minority needs no lease, and marks its replies.
    */
-  public <T> CompletionStage<T> scan(
+  public <T> CompletionStage<T> read(
       DomainName domain,
       GetOptions options,
       Function<Failure, T> failed,
-      Supplier<CompletionStage<T>> read) {
+      Function<GetOptions, CompletionStage<T>> read) {
     if (catalog.isInMinority() || catalog.isLeased(domain)) {
-      return read.get();
+      return read.apply(options);
     }
+    long deadline = System.nanoTime() + options.timeout().toNanos();
     return await(
         reads,
         domain,
@@ -146,7 +136,7 @@ public final class PolicyGate {
         options.timeout(),
         refusal ->
             refusal.isEmpty() || catalog.isInMinority()
-                ? read.get()
+                ? read.apply(options.withTimeout(Deadlines.remaining(deadline)))
                 : completedFuture(failed.apply(refusal.get())));
   }
 

@@ -85,7 +85,7 @@ public record NativeReads(
   public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
     return reads.lookUpOne(
-        domain, options, internalName -> findVersion(internalName, key, id, options));
+        domain, options, (internalName, rest) -> findVersion(internalName, key, id, rest));
   }
 
   private CompletionStage<ValuesResult<Value>> findVersion(
@@ -112,7 +112,8 @@ public record NativeReads(
         .lookUp(
             visibleName,
             options,
-            any -> completedFuture(new ValuesResult.Found<>(List.of(), Optional.empty())))
+            (internalName, rest) ->
+                completedFuture(new ValuesResult.Found<>(List.of(), Optional.empty())))
         .thenApply(FailedResult::orThrow)
         .thenApply(confirmed -> member.catalog().current(visibleName));
   }

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -137,11 +138,11 @@ public final class Reads {
                 options.timeout(),
                 ValuesResult.Failed::new,
                 internalName ->
-                    gate.<ValuesResult<Value>>lookUp(
+                    gate.<ValuesResult<Value>>read(
                             internalName,
                             options,
                             ValuesResult.Failed::new,
-                            () -> firstPage(internalName, key, mode, options))
+                            rest -> firstPage(internalName, key, mode, rest))
                         .thenCompose(raw -> view.of(internalName, raw))));
   }
 
@@ -151,8 +152,8 @@ public final class Reads {
     return lookUpOne(
         domain,
         options,
-        internalName ->
-            new KeyVersions(within -> get(internalName, key, Mode.ALL, within), options).find(id));
+        (internalName, rest) ->
+            new KeyVersions(within -> get(internalName, key, Mode.ALL, within), rest).find(id));
   }
 
   /**
@@ -162,22 +163,27 @@ public final class Reads {
   public CompletionStage<ValuesResult<Value>> lookUpOne(
       DomainName domain,
       GetOptions options,
-      Function<DomainName, CompletionStage<ValuesResult<Value>>> read) {
+      BiFunction<DomainName, GetOptions, CompletionStage<ValuesResult<Value>>> read) {
     return minority.values(Mode.FIRST, options, () -> lookUp(domain, options, read));
   }
 
-  /** Runs a read with the domain's current internal name and policy. */
+  /**
+   * Runs a read with the domain's current internal name and policy, and the rest of its timeout.
+   */
   public <T> CompletionStage<ValuesResult<T>> lookUp(
       DomainName visibleName,
       GetOptions options,
-      Function<DomainName, CompletionStage<ValuesResult<T>>> read) {
+      BiFunction<DomainName, GetOptions, CompletionStage<ValuesResult<T>>> read) {
     return byName.send(
         visibleName,
         options.timeout(),
         ValuesResult.Failed::new,
         internalName ->
-            gate.lookUp(
-                internalName, options, ValuesResult.Failed::new, () -> read.apply(internalName)));
+            gate.read(
+                internalName,
+                options,
+                ValuesResult.Failed::new,
+                rest -> read.apply(internalName, rest)));
   }
 
   private CompletionStage<ValuesResult<Value>> firstPage(
@@ -252,12 +258,12 @@ public final class Reads {
         options.timeout(),
         KeysResult.SearchFailed::new,
         internalName ->
-            gate.lookUp(
+            gate.read(
                 internalName,
                 options,
                 KeysResult.SearchFailed::new,
-                () ->
-                    keys(internalName, Selection.keys(prefix, after), max, options)
+                rest ->
+                    keys(internalName, Selection.keys(prefix, after), max, rest)
                         .thenCompose(raw -> view.of(internalName, raw))));
   }
 

@@ -53,11 +53,11 @@ public record ScanRequests(
             options.timeout(),
             ScanFailed::new,
             internalName ->
-                gate.<ScanResult>scan(
+                gate.<ScanResult>read(
                         internalName,
                         options,
                         ScanFailed::new,
-                        () -> page(internalName, scan, max, options, false))
+                        rest -> page(internalName, scan, max, rest, false))
                     .thenCompose(raw -> view.of(internalName, raw))
                     .thenApply(
                         result ->

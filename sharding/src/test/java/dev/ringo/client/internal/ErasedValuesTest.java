@@ -149,6 +149,19 @@ final class ErasedValuesTest {
       }
       assertThat(await(client.entries(NAME, Scan.of(ScanCursor.START), 1, brief)))
           .isInstanceOf(FailedResult.class);
+
+      // A member that lags behind itself cannot tell what was erased.
+      ActorSelection log =
+          cluster.system(1).classicSystem().actorSelection("/system/ringo-metadata-log");
+      InternalActorRef lagging = (InternalActorRef) await(log.resolveOne(AWAIT_TIMEOUT));
+      lagging.suspend();
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !MetadataLog.get(cluster.system(1)).hasLease());
+      ValuesResult<Value> unleased =
+          await(client.get(NAME, bytes("filler"), brief.withRead(GetOptions.Read.ANY)));
+      lagging.resume(null);
+      assertThat(unleased).isInstanceOf(FailedResult.class);
     }
   }
 
