@@ -411,12 +411,4 @@ public final class Catalog extends CatalogView {
       Decision outcome, Supplier<CompletionStage<Decision>> next) {
     return outcome == Decision.DONE ? next.get() : completedFuture(outcome);
   }
-
-  /** Returns the names of the buckets in which anybody may read something. Visits all domains. */
-  public List<DomainName> publicBuckets() {
-    return image().byName().values().stream()
-        .filter(it -> !it.policy().bucket().rules().grants().isEmpty())
-        .map(it -> it.name().baseName())
-        .toList();
-  }
 }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ class CatalogView {
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
   private final List<Consumer<DomainName>> domainListeners = new CopyOnWriteArrayList<>();
+  private final Map<String, DomainName> publicByName = new ConcurrentSkipListMap<>();
   private final ChunkStates states = new ChunkStates();
   private volatile DomainsImage domains = DomainsImage.EMPTY;
 
@@ -86,6 +88,11 @@ class CatalogView {
    * span any number of them, so it skips those that neither image has.
    */
   private void update(DomainName name, DomainsImage before, boolean isSnapshot) {
+    if (policy(current(name)).bucket().rules().grants().isEmpty()) {
+      publicByName.remove(name.latin1());
+    } else {
+      publicByName.put(name.latin1(), name);
+    }
     int from = before.deletions().getOrDefault(name.latin1(), 0);
     int now = current(name).deletions();
     IntStream generations =
@@ -218,5 +225,10 @@ class CatalogView {
         .limit(max)
         .map(CatalogEntry::of)
         .toList();
+  }
+
+  /** Returns the sorted names of the buckets in which anybody may read something. */
+  public List<DomainName> publicBuckets() {
+    return List.copyOf(publicByName.values());
   }
 }

@@ -16,6 +16,7 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.PublicGrant;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -139,5 +140,25 @@ final class CatalogViewTest {
     }
     assertThat(new DomainName("x\0#0").deletions()).isZero();
     assertThat(new DomainName("\0#1").baseName().latin1()).isEqualTo("\0#1");
+  }
+
+  @Test
+  void publicBucketsFollowGrantsDeletionsAndSnapshots() {
+    PublicGrant grant =
+        new PublicGrant(
+            Optional.empty(),
+            List.of(PublicGrant.Action.GET_OBJECT),
+            false,
+            List.of("*"),
+            List.of());
+    apply(new AddChunk(chunk(NAME, 0)));
+    assertThat(view.publicBuckets()).isEmpty();
+    apply(new ChangePolicy(NAME, List.of(new PolicyChange.SetGrants(List.of(grant))), 0));
+    assertThat(view.publicBuckets()).containsExactly(NAME);
+    MetadataImage granted = image;
+    apply(new DeleteDomain(NAME, false, Optional.empty(), Optional.empty()));
+    assertThat(view.publicBuckets()).isEmpty();
+    view.apply(new MetadataDelta(image, granted, Optional.empty()));
+    assertThat(view.publicBuckets()).containsExactly(NAME);
   }
 }
