@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public record Access(Tokens tokens) {
 
   static final Logger AUDIT = LoggerFactory.getLogger("ringo.audit");
+  private static final Pattern HELD_KEY = Pattern.compile("([?&](?:hold|release)=)[^&]*");
 
   private static final Pattern BEARER = Pattern.compile("Bearer +(\\S+)", Pattern.CASE_INSENSITIVE);
 
@@ -219,7 +220,10 @@ public record Access(Tokens tokens) {
             + call.partsAfter(call.dataPrefix() + "/")[0]
             + "/..."
             + (isRestore(call) ? "?" + Call.RESTORE : "")
-        : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
+        : call.request()
+            .getHeader(RawRequestURI.class)
+            .map(raw -> HELD_KEY.matcher(raw.uri()).replaceAll("$1..."))
+            .orElse("");
   }
 
   private static boolean isRestore(Call call) {

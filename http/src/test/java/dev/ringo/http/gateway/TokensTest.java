@@ -137,11 +137,15 @@ final class TokensTest {
     audit.setLevel(Level.INFO);
     asAdmin("POST", "/mon/data/audited/key?restore=6B0294DE00000001");
     asAdmin("DELETE", "http://test/mon/data/audited/key");
+    asAdmin("POST", "/mon/retention/audited?hold=a&release=b&keep=1d");
     audit.setLevel(null);
     audit.detachAppender(log);
     assertThat(log.list)
         .extracting(line -> line.getFormattedMessage().replaceFirst(": \\d+$", ""))
-        .contains("admin POST /mon/data/audited/...?restore", "admin DELETE /mon/data/audited/...");
+        .contains(
+            "admin POST /mon/data/audited/...?restore",
+            "admin DELETE /mon/data/audited/...",
+            "admin POST /mon/retention/audited?hold=...&release=...&keep=1d");
   }
 
   @Test
