@@ -17,20 +17,22 @@ import java.util.OptionalLong;
  *     by then is no gap
  * @param leasedAtNanos set by the client for a scan of a bucket without a requested end: the {@link
  *     System#nanoTime} at which compaction was last known to have left its entries alone
+ * @param extensions how often such a scan has continued to a later end, because it was too slow
  */
 public record Scan(
     ScanCursor from,
     Optional<ScanCursor> end,
     Optional<DomainName> domain,
     RetentionPolicy atStart,
-    OptionalLong leasedAtNanos) {
+    OptionalLong leasedAtNanos,
+    int extensions) {
 
   public Scan(
       ScanCursor from,
       Optional<ScanCursor> end,
       Optional<DomainName> domain,
       RetentionPolicy atStart) {
-    this(from, end, domain, atStart, OptionalLong.empty());
+    this(from, end, domain, atStart, OptionalLong.empty(), 0);
   }
 
   public Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainName> domain) {
@@ -47,6 +49,6 @@ public record Scan(
 
   /** Returns the same scan at another position. */
   public Scan at(ScanCursor position) {
-    return new Scan(position, end, domain, atStart, leasedAtNanos);
+    return new Scan(position, end, domain, atStart, leasedAtNanos, extensions);
   }
 }

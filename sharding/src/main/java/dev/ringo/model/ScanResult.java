@@ -48,6 +48,14 @@ public sealed interface ScanResult {
       this(entries, later, more, false);
     }
 
+    /**
+     * Like {@link #more()}. A reader that follows the domain continues with {@link #later} instead
+     * of an {@linkplain Scan#extensions extension}, so it may lag for any time.
+     */
+    public Optional<Scan> moreFor(boolean isFollowing) {
+      return more.filter(rest -> !isFollowing || rest.extensions() == 0);
+    }
+
     /** Returns the position after the entries. */
     public ScanCursor next() {
       return later.from();

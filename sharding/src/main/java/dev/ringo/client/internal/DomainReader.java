@@ -300,7 +300,7 @@ public record DomainReader<K, V>(
       return new Paged<>(page, Optional.empty());
     }
     CompletionStage<ScanResult> next =
-        page.more()
+        page.moreFor(follow)
             .map(this::page)
             .orElseGet(() -> Deadlines.after(POLL_INTERVAL, () -> page(page.later())));
     return new Paged<>(

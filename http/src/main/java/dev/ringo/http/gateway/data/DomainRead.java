@@ -172,9 +172,10 @@ final class DomainRead {
 
   /** Fetches the next page while this one is sent. Pauses first if there are no entries yet. */
   private CompletableFuture<ScanResult> prefetch(ScanResult.Page page, long max) {
+    Optional<Scan> more = page.moreFor(query.follow());
     CompletionStage<ScanResult> nextPage =
-        page.more().isPresent()
-            ? fetch(page.more().get(), max)
+        more.isPresent()
+            ? fetch(more.get(), max)
             : CompletableFuture.supplyAsync(
                     () -> fetch(page.later(), max),
                     CompletableFuture.delayedExecutor(
