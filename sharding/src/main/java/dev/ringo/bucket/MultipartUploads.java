@@ -18,6 +18,7 @@ import dev.ringo.objects.UploadState;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.objects.search.EntryFilter;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.ObjectLog;
 import java.nio.ByteBuffer;
@@ -162,7 +163,16 @@ public final class MultipartUploads {
             key.getBytes(UTF_8),
             Content.EMPTY,
             Upload.endOf(id),
-            () -> stateOf(key, id).thenAccept(UploadState::checkOpen))
+
+            // Reads no part, which may be damaged.
+            () ->
+                log.forEachSummary(
+                    bucket.name(),
+                    key.getBytes(UTF_8),
+                    new EntryFilter.OfUploads(new long[] {id.value()}, false),
+                    end -> {
+                      throw Upload.notFound();
+                    }))
         .thenApply(stored -> true)
         .exceptionallyCompose(
             thrown -> isEnded(thrown) ? completedFuture(false) : failedFuture(thrown))

@@ -10,6 +10,7 @@ import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.maintenance.retention.Dependents;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.model.ScanCursor;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
@@ -73,7 +74,8 @@ public final class PartExpiry implements Dependents {
     chunk = replica.info().number();
     this.local = local;
     if (!readOn(replica)) {
-      LOG.warn("Chunk {} of {} cannot expire until entry {} is repaired", chunk, domain, next);
+      LOG.warn(
+          "The expiry of chunk {} of {} waits for the repair of entry {}", chunk, domain, next);
     }
   }
 
@@ -99,10 +101,22 @@ public final class PartExpiry implements Dependents {
   @Override
   public boolean remove(LongPredicate isDue) {
     PublishedReplica replica = local.ofDomain(bucket.name()).get(chunk);
-    if (replica == null || !readOn(replica)) {
+    if (replica == null) {
       return false;
     }
     long end = System.nanoTime() + TIME_SLICE.toNanos();
+    for (; !readOn(replica); next++) {
+      if (System.nanoTime() - end >= 0
+          || !await(store.log().isLost(bucket.name(), new ScanCursor(chunk, next)))) {
+        return false;
+      }
+      // An object with this part is unreadable already.
+      LOG.warn(
+          "Entry {} in chunk {} of {} is damaged in all replicas, and expires unread",
+          next,
+          chunk,
+          bucket.name());
+    }
     Iterator<Reference> uploads = pending.iterator();
     while (uploads.hasNext() && System.nanoTime() - end < 0 && remove(uploads.next(), isDue, end)) {
       uploads.remove();

@@ -137,7 +137,7 @@ public final class Services implements Extension {
             member, local, requests, owners, chunks, ValueLimits.from(ringo), conditions, restores);
     NativePuts nativePuts =
         new NativePuts(catalog, new RequestsByName(catalog, chunks), gate, puts);
-    ObjectLog log = new ObjectLog(member, reads, puts, DEFAULT_OPTIONS);
+    ObjectLog log = new ObjectLog(member, reads, scans, puts, DEFAULT_OPTIONS);
     NativeReads nativeReads = new NativeReads(member, local, requests, reads, scans, log);
 
     DomainChanges changes =

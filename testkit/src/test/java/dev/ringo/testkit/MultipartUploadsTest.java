@@ -395,14 +395,24 @@ final class MultipartUploadsTest {
   }
 
   @Test
-  void aChunkWithADamagedPartDoesNotExpire() throws IOException {
+  void expiryWaitsForTheRepairOfAPart() throws IOException {
+    expireWithDamage(1, new byte[1]);
+  }
+
+  @Test
+  void aPartThatIsLostDoesNotStopExpiry() throws IOException {
+    expireWithDamage(3, new byte[1], new byte[1]);
+  }
+
+  /** Damages the last part of an upload, which has to be aborted nevertheless. */
+  private void expireWithDamage(int damagedReplicas, byte[]... parts) throws IOException {
     String key = "the key of a part";
-    putParts(begin(key), new byte[1]);
+    putParts(begin(key), parts);
     ChunkId chunk = ChunkId.of(0, bucket.name());
     Services.of(cluster.system(0)).local().requestSeal(chunk);
     List<PublishedReplica> replicas =
         IntStream.range(0, 3).mapToObj(node -> awaitClosed(node, 0)).toList();
-    for (int node = 0; node < 3; node++) {
+    for (int node = 0; node < damagedReplicas; node++) {
       Path data =
           FileJournal.directory(cluster.system(node))
               .resolve(chunk.directoryName())
@@ -413,10 +423,13 @@ final class MultipartUploadsTest {
       }
     }
 
-    boolean mayExpire = expiryOf(replicas.get(0)).remove(second -> true);
-
-    await(cluster.client(0).delete(bucket.name(), TIMEOUT));
-    assertThat(mayExpire).isFalse();
+    PartExpiry expiry = expiryOf(replicas.get(0));
+    try {
+      Awaitility.await().atMost(TIMEOUT).until(() -> expiry.remove(second -> true));
+      assertThat(kinds(Upload.indexKey(key))).endsWith(EntryKind.ABORT);
+    } finally {
+      await(cluster.client(0).delete(bucket.name(), TIMEOUT));
+    }
   }
 
   private PublishedReplica awaitClosed(int node, long chunk) {

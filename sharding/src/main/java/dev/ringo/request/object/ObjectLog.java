@@ -21,6 +21,7 @@ import dev.ringo.model.KeysResult;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ReadException;
+import dev.ringo.model.ScanCursor;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Attributes;
@@ -46,6 +47,8 @@ import dev.ringo.request.read.Gets;
 import dev.ringo.request.read.KeyIndexes;
 import dev.ringo.request.read.ReadRequest;
 import dev.ringo.request.read.Reads;
+import dev.ringo.request.scan.LostEntries;
+import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.request.write.ConditionalPuts;
 import dev.ringo.request.write.Precondition;
 import dev.ringo.request.write.Puts;
@@ -90,12 +93,15 @@ public final class ObjectLog {
   private final KeyIndexes indexes;
   private final MemberServices member;
   private final Reads reads;
+  private final ScanRequests scans;
   private final Puts puts;
   private final GetOptions options;
 
-  public ObjectLog(MemberServices member, Reads reads, Puts puts, GetOptions options) {
+  public ObjectLog(
+      MemberServices member, Reads reads, ScanRequests scans, Puts puts, GetOptions options) {
     this.member = member;
     this.reads = reads;
+    this.scans = scans;
     this.puts = puts;
     this.options = options.raw();
     this.indexes = new KeyIndexes(reads, member.system().executionContext(), this.options);
@@ -107,7 +113,7 @@ public final class ObjectLog {
   }
 
   public ObjectLog with(GetOptions other) {
-    return new ObjectLog(member, reads, puts, other);
+    return new ObjectLog(member, reads, scans, puts, other);
   }
 
   public PartReader parts(Value.Multipart object) {
@@ -146,6 +152,13 @@ public final class ObjectLog {
     Attributes attributes = Attributes.of(value.metadata()).withNativeEtag(md5);
     return new ObjectEntry(
         value.entry(), value.chunkNumber(), value.length(), value.metadata(), attributes);
+  }
+
+  /** Whether all replicas reply that the entry at a position is damaged. */
+  public CompletionStage<Boolean> isLost(DomainName domain, ScanCursor position) {
+    return new LostEntries(member.rpc(), scans.scans().chunks(), member.catalog().states())
+        .positionAfter(domain, position, options.timeout())
+        .thenApply(Optional::isPresent);
   }
 
   /** Returns the last entry of a key. */
