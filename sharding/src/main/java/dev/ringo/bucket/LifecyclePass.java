@@ -29,6 +29,7 @@ import dev.ringo.request.object.ObjectLog;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,6 +70,10 @@ final class LifecyclePass {
   private final Instant started;
   private final Deque<String> prefixes;
   private boolean hasMoreUploads;
+
+  /** The pass leaves the keys up to this one to the next pass. */
+  private ListQuery.Marker first = ListQuery.Marker.START;
+
   private ListQuery.Marker position = ListQuery.Marker.START;
   private Optional<Seen> lastOfPage = Optional.empty();
 
@@ -84,6 +89,24 @@ final class LifecyclePass {
     this.hasMoreUploads = lifecycle.rules().stream().anyMatch(it -> it.uploadDays() > 0);
   }
 
+  /** Begins after an early key of a chunk, if one can be read. Call it before the first page. */
+  void skipToKeyIn(Bucket bucket, long chunk) {
+    if (!prefixes.isEmpty()) {
+      first =
+          await(
+                  store
+                      .log()
+                      .firstKeys(bucket.name(), chunk, PAGE_SIZE)
+                      .exceptionally(unreadable -> List.of()))
+              .stream()
+              .filter(key -> Arrays.equals(new String(key, UTF_8).getBytes(UTF_8), key))
+              .findFirst()
+              .map(key -> ListQuery.Marker.after(new String(key, UTF_8)))
+              .orElse(first);
+      position = first;
+    }
+  }
+
   boolean isDone() {
     return prefixes.isEmpty() && !hasMoreUploads;
   }
@@ -94,7 +117,9 @@ final class LifecyclePass {
 
   /** Whether another pass has to begin. Everything expires at a midnight. */
   boolean isOutdated(Instant now) {
-    return isDone() && !now.isBefore(lifecycle.midnightAfter(started));
+    return isDone()
+        && (!first.equals(ListQuery.Marker.START)
+            || !now.isBefore(lifecycle.midnightAfter(started)));
   }
 
   /** Handles the next page. After an exception, the next call repeats it. */
@@ -159,7 +184,7 @@ final class LifecyclePass {
                 PARALLELISM,
                 key -> expire(bucket, key, due.getOrDefault(key.key(), List.of()), now))
             .run(system));
-    position = page.next().orElse(ListQuery.Marker.START);
+    position = page.next().orElse(prefixes.size() > 1 ? first : ListQuery.Marker.START);
     lastOfPage = position.version().isPresent() ? last : Optional.empty();
     page.items().forEach(it -> repeatable.add(it.version().entry().origin()));
     repeatable.removeIf(

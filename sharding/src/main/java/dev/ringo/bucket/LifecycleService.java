@@ -3,6 +3,7 @@ package dev.ringo.bucket;
 import com.typesafe.config.Config;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.objects.Bucket;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -112,7 +114,7 @@ public final class LifecycleService {
       // Leaves a moment to take a wrong rule back.
       pausedUntilNanos.put(
           bucket.name(), System.nanoTime() + Math.min(MAX_INTERVAL.toNanos(), day.toNanos() / 5));
-      passes.put(bucket.name(), new LifecyclePass(member.system(), store, rules, now.reached()));
+      passes.put(bucket.name(), firstPass(bucket, rules, now));
       return false;
     } else if (pass.isOutdated(now.reached())) {
       pass = new LifecyclePass(member.system(), store, rules, now.reached());
@@ -124,5 +126,20 @@ public final class LifecycleService {
     }
     pass.advance(bucket, now);
     return true;
+  }
+
+  /**
+   * Begins at a random key, so that all keys get their turn even if the node always restarts before
+   * a pass ends. A stored position would keep a key after its erasure.
+   */
+  private LifecyclePass firstPass(Bucket bucket, Lifecycle rules, TrustedTime now) {
+    LifecyclePass pass = new LifecyclePass(member.system(), store, rules, now.reached());
+    long oldest = bucket.policy().first();
+    long end = catalog.find(bucket.name()).map(CatalogEntry::chunks).orElse(0L);
+    long chunk = ThreadLocalRandom.current().nextLong(oldest, Math.max(oldest + 1, end));
+    if (chunk > oldest) {
+      pass.skipToKeyIn(bucket, chunk);
+    }
+    return pass;
   }
 }

@@ -203,4 +203,28 @@ final class LifecycleTest {
     finish(passOf(rule), in(5));
     assertThat(await(uploads.index().list(all))).map(UploadIndex.Row::name).containsExactly("kept");
   }
+
+  @Test
+  void aPassThatSkipsKeysIsFollowedByAWholeOneAtOnce() throws Exception {
+    create();
+    for (String key : List.of("b/2", "a/1", "b/1", "b/3", "c/1")) {
+      put(key, 12);
+    }
+    List<LifecycleRule> rules =
+        Stream.of("c/", "a/", "b/")
+            .map(
+                prefix ->
+                    new LifecycleRule(
+                        prefix, true, filter(prefix, Map.of()), AFTER_TEN, Noncurrent.NEVER, 0))
+            .toList();
+    Instant started = Instant.now();
+    LifecyclePass pass =
+        new LifecyclePass(cluster.system(0), store, new Lifecycle(rules, DAY), started);
+
+    pass.skipToKeyIn(bucket, 0);
+    finish(pass, in(0));
+
+    assertThat(versions()).map(ObjectPage.Item::key).containsExactly("a/1", "b/1", "b/2");
+    assertThat(pass.isOutdated(started)).isTrue();
+  }
 }

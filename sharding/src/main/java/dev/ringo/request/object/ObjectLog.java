@@ -21,7 +21,9 @@ import dev.ringo.model.KeysResult;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ReadException;
+import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Attributes;
@@ -159,6 +161,16 @@ public final class ObjectLog {
     return new LostEntries(member.rpc(), scans.scans().chunks(), member.catalog().states())
         .positionAfter(domain, position, options.timeout())
         .thenApply(Optional::isPresent);
+  }
+
+  /** Returns the keys of some of the first entries of a chunk, without delaying compaction. */
+  public CompletionStage<List<byte[]>> firstKeys(DomainName domain, long chunk, int max) {
+    return scans
+        .unrecordedHeads(domain, Scan.of(new ScanCursor(chunk, 1)), max, options.skippingExpired())
+        .thenApply(
+            result ->
+                ((ScanResult.Page) FailedResult.orThrow(result))
+                    .entries().stream().map(ScanResult.Entry::key).toList());
   }
 
   /** Returns the last entry of a key. */
