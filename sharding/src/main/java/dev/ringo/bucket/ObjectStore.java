@@ -246,6 +246,13 @@ public final class ObjectStore {
     }
   }
 
+  /** Fails if the condition of a write does not hold now. The write checks it again. */
+  public CompletionStage<?> checkCondition(Bucket bucket, String key, WriteOptions options) {
+    return options.condition().isEmpty()
+        ? completedFuture(null)
+        : writer(bucket, key, options).thenCompose(ObjectWriter::checkCurrent);
+  }
+
   private CompletionStage<ObjectWriter> writer(Bucket bucket, String key, WriteOptions options) {
     return buckets
         .forWrite(bucket)

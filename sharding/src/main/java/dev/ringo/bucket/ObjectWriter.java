@@ -96,7 +96,7 @@ record ObjectWriter(
   }
 
   /** Returns the current version with content, if it meets the caller's condition. */
-  private CompletionStage<Optional<ObjectVersion>> checkCurrent() {
+  CompletionStage<Optional<ObjectVersion>> checkCurrent() {
     return log.current(bucket, key)
         .thenApply(
             found -> {

@@ -488,6 +488,10 @@ final class S3OperationsTest {
     assertError("NoSuchKey", get(target));
     Reply stored = ok(send(put));
     assertThat(stored.header("etag")).contains(etagOf(value));
+    // The condition fails before the body is verified.
+    Signed ifAbsent = ADMIN.sign(Mode.HASHED, "PUT", target, value, "if-none-match: *");
+    assertError(
+        "PreconditionFailed", send(new Signed(ifAbsent.head(), ifAbsent.body().replace('!', '?'))));
     put(target + "-copy", "", SOURCE + target);
     Reply copy = ok(get(target + "-copy", "x-amz-checksum-mode: ENABLED"));
     assertThat(etagOf(copy.latin1())).isEqualTo(etagOf(value));

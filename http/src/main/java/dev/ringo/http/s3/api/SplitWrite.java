@@ -35,8 +35,9 @@ final class SplitWrite {
   static CompletionStage<MultipartUploads.Completed> ofObject(
       GatewayContext context, ObjectStore store, NewObject object, ContentStream content) {
     MultipartUploads uploads = store.uploads(object.bucket());
-    return uploads
-        .create(object.key(), object.metadata())
+    return store
+        .checkCondition(object.bucket(), object.key(), object.options())
+        .thenCompose(holds -> uploads.create(object.key(), object.metadata()))
         .thenCompose(id -> uploads.index().require(object.key(), id))
         .thenCompose(
             upload ->
