@@ -50,6 +50,8 @@ public final class BackgroundTask {
       Duration delay,
       Semaphore wakeUps,
       Supplier<Duration> task) {
+    // A sleeping thread would keep the terminated system on the heap.
+    system.getWhenTerminated().thenRun(wakeUps::release);
     start(
         name,
         () -> {
