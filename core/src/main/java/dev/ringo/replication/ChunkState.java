@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param outOfSync the other replicas, without learners
  * @param committed a position that every in-sync replica has, unless it has lost data; the origin
  *     unless the chunk is {@link Status#ACTIVE}
- * @param mayHaveLostEntries whether an unclean election was ever allowed
+ * @param mayHaveLostEntries whether an unclean election was ever allowed, or {@link #mayHaveServed}
  */
 public record ChunkState(
     ChunkInfo info,
@@ -146,6 +146,13 @@ public record ChunkState(
   public ChunkState without(Predicate<ReplicaId> lost) {
     return replicas().stream().anyMatch(lost)
         ? withoutOwner(except(inSync, lost), except(outOfSync, lost))
+        : this;
+  }
+
+  /** Marks a new chunk whose activation may be among the lost records of the metadata log. */
+  public ChunkState mayHaveServed() {
+    return status == Status.NEW
+        ? new ChunkState(info, epoch, version, status, inSync, outOfSync, committed, true)
         : this;
   }
 

@@ -220,7 +220,9 @@ public class Ownership extends OwnershipState {
       boolean hasVersions = state().info().isTable() && state().status() != ChunkState.Status.NEW;
       offer(Batch.barrier(nextPosition(), hasVersions ? MAX_UNCOMMITTED_VERSIONS : 1));
     }
-    if (state().info().isTable() && state().status() == ChunkState.Status.UNCLEAN) {
+    if (state().info().isTable()
+        && state().mayHaveLostEntries()
+        && state().status() != ChunkState.Status.ACTIVE) {
       long lostEpochs = epoch.number() - grant.log().lastPosition().epoch().number();
       long lostBarriersEnd = log().last() + Math.max(0, lostEpochs) * MAX_UNCOMMITTED_VERSIONS;
       while (log().last() < lostBarriersEnd + MIN_VERSION_GAP) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.DiskState;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.VoterId;
@@ -24,7 +25,7 @@ final class HostMetadataTest {
     MetadataImage image =
         new ClusterRecord.RegisterStore(
                 ReplicaOnDisk.REPLICA.storeId(),
-                new StoreLocation("host:1", 7, "host", "", false),
+                new StoreLocation("host:1", 7, "host", "", false, FormatVersion.LATEST),
                 new VoterProgress(new VoterId(1), 1, 0, 0),
                 DiskState.synced(0),
                 0)

@@ -51,7 +51,10 @@ public sealed interface ChunkRecord extends MetadataRecord {
                           && it.info().equals(info)
                           && it.epoch().compareTo(epoch) < 0)
               .orElseGet(() -> image.domains().allowsCreation(info));
-      return isAllowed ? Optional.of(ChunkState.ofNew(info, epoch, replicas)) : Optional.empty();
+      boolean mayHaveServed =
+          image.chunks().find(chunk()).filter(ChunkState::mayHaveLostEntries).isPresent();
+      ChunkState placed = ChunkState.ofNew(info, epoch, replicas);
+      return Optional.of(mayHaveServed ? placed.mayHaveServed() : placed).filter(any -> isAllowed);
     }
   }
 

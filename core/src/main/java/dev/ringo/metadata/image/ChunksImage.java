@@ -62,7 +62,11 @@ public record ChunksImage(PSortedMap<ChunkId, ChunkState> byId) {
   /** Distrusts the in-sync replicas of open chunks, which lost records may have excluded. */
   public ChunksImage afterRecovery(DomainsImage domains) {
     return map(
-        chunk -> chunk.distrusting(any -> !domains.hasSuccessor(chunk.info())).acceptingLoss());
+        chunk ->
+            chunk
+                .distrusting(any -> !domains.hasSuccessor(chunk.info()))
+                .acceptingLoss()
+                .mayHaveServed());
   }
 
   private static ChunkState acceptingLossIf(boolean isAccepted, ChunkState chunk) {

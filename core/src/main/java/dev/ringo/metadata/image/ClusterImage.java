@@ -100,6 +100,14 @@ public record ClusterImage(
     return find(node).map(StoreRegistration::name).orElse(new NodeName(node, "unknown"));
   }
 
+  /** Returns the highest {@link FormatVersion} that all stores support, including absent ones. */
+  public int supportedFormatVersion() {
+    return stores.stream()
+        .mapToInt(it -> it.location().maxFormatVersion())
+        .min()
+        .orElse(FormatVersion.FIRST);
+  }
+
   public boolean hasJoined(long uid) {
     return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent();
   }

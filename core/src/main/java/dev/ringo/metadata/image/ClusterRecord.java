@@ -15,10 +15,17 @@ public sealed interface ClusterRecord extends MetadataRecord {
 
   Optional<ClusterImage> applyTo(ClusterImage cluster, long offset);
 
+  /** The format version rises as soon as all stores support a higher one, and never falls. */
   @Override
   default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
     return applyTo(image.cluster(), offset)
-        .map(cluster -> image.with(cluster).with(chunksAfter(image, cluster)));
+        .map(
+            cluster ->
+                image
+                    .with(cluster)
+                    .with(chunksAfter(image, cluster))
+                    .withFormatVersion(
+                        Math.max(image.formatVersion(), cluster.supportedFormatVersion())));
   }
 
   /** Returns the chunks after this record, given the image before it and the stores after it. */
@@ -37,6 +44,13 @@ public sealed interface ClusterRecord extends MetadataRecord {
   record RegisterStore(
       StoreId store, StoreLocation location, VoterProgress voter, DiskState disk, long basedOn)
       implements ClusterRecord {
+    @Override
+    public Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
+      return location.maxFormatVersion() < image.formatVersion()
+          ? Optional.empty()
+          : ClusterRecord.super.applyTo(image, offset);
+    }
+
     @Override
     public ChunksImage chunksAfter(MetadataImage before, ClusterImage cluster) {
       // Whoever turns fsync off accepts its losses, but not those of an older directory.

@@ -2,8 +2,11 @@ package dev.ringo.metadata.image;
 
 /**
  * The cluster's metadata at one offset of the log, after Kafka's class of the same name. Immutable.
+ *
+ * @param formatVersion see {@link FormatVersion}
  */
 public record MetadataImage(
+    int formatVersion,
     ClusterImage cluster,
     TokensImage tokens,
     ErasuresImage erasures,
@@ -11,6 +14,7 @@ public record MetadataImage(
     ChunksImage chunks) {
   public static final MetadataImage EMPTY =
       new MetadataImage(
+          FormatVersion.FIRST,
           ClusterImage.EMPTY,
           TokensImage.EMPTY,
           ErasuresImage.EMPTY,
@@ -18,22 +22,26 @@ public record MetadataImage(
           ChunksImage.EMPTY);
 
   public MetadataImage with(ClusterImage changed) {
-    return new MetadataImage(changed, tokens, erasures, domains, chunks);
+    return new MetadataImage(formatVersion, changed, tokens, erasures, domains, chunks);
   }
 
   public MetadataImage with(TokensImage changed) {
-    return new MetadataImage(cluster, changed, erasures, domains, chunks);
+    return new MetadataImage(formatVersion, cluster, changed, erasures, domains, chunks);
   }
 
   public MetadataImage with(ErasuresImage changed) {
-    return new MetadataImage(cluster, tokens, changed, domains, chunks);
+    return new MetadataImage(formatVersion, cluster, tokens, changed, domains, chunks);
   }
 
   public MetadataImage with(DomainsImage changed) {
-    return new MetadataImage(cluster, tokens, erasures, changed, chunks);
+    return new MetadataImage(formatVersion, cluster, tokens, erasures, changed, chunks);
   }
 
   public MetadataImage with(ChunksImage changed) {
-    return new MetadataImage(cluster, tokens, erasures, domains, changed);
+    return new MetadataImage(formatVersion, cluster, tokens, erasures, domains, changed);
+  }
+
+  MetadataImage withFormatVersion(int raised) {
+    return new MetadataImage(raised, cluster, tokens, erasures, domains, chunks);
   }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -426,6 +427,7 @@ public final class MetadataReplica {
     Optional<StoreId> store = registrar.map(Registrar::store);
     return new Sender(
         address,
+        registrar.map(Registrar::maxFormatVersion).orElse(FormatVersion.LATEST),
         store,
         store.flatMap(current().cluster()::find).isPresent(),
         voter.progress(),

@@ -80,10 +80,14 @@ record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> runni
         .reduce((earlier, later) -> later);
   }
 
-  /** Returns why a member must never rejoin a cluster in this state. */
+  /** Returns why a member must not join a cluster in this state. */
   static Optional<String> refusal(MetadataSnapshot current, Sender member) {
     if (member.store().filter(current.cluster()::isForgotten).isPresent()) {
       return Optional.of(FORGOTTEN);
+    } else if (member.maxFormatVersion() < current.image().formatVersion()) {
+      return Optional.of(
+          "the cluster has format version %d, and this release supports only %d: upgrade it"
+              .formatted(current.image().formatVersion(), member.maxFormatVersion()));
     }
     boolean isOfOldIncarnation =
         member.isRegistered() && !member.incarnation().continues(current.incarnation());

@@ -41,6 +41,10 @@ final class Registrar {
     return store;
   }
 
+  int maxFormatVersion() {
+    return location.maxFormatVersion();
+  }
+
   void invite() {
     isInvited = true;
   }

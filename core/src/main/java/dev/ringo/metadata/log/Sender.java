@@ -14,6 +14,7 @@ import java.util.Optional;
  */
 record Sender(
     String address,
+    int maxFormatVersion,
     Optional<StoreId> store,
     boolean isRegistered,
     VoterProgress voter,

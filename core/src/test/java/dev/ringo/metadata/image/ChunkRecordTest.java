@@ -162,4 +162,15 @@ final class ChunkRecordTest {
     assertThat(apply(new PlaceChunk(INFO, FIRST, ALL))).isFalse();
     assertThat(image.chunks().byId()).isEmpty();
   }
+
+  @Test
+  void aChunkThatIsNewAfterARecoveryMayHaveLostEntriesEvenIfItIsPlacedAgain() {
+    image = image.with(image.chunks().afterRecovery(image.domains()));
+
+    assertThat(apply(new ChunkRecord.PlaceChunk(INFO, state().epoch().next(1), List.of(X))))
+        .isTrue();
+
+    assertThat(state().status()).isEqualTo(Status.NEW);
+    assertThat(state().mayHaveLostEntries()).isTrue();
+  }
 }

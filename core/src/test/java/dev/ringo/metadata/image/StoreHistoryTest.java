@@ -43,7 +43,7 @@ final class StoreHistoryTest {
     apply(
         new ClusterRecord.RegisterStore(
             STORE,
-            new StoreLocation("host:1", uid, "host", "", false),
+            new StoreLocation("host:1", uid, "host", "", false, FormatVersion.LATEST),
             new VoterProgress(new VoterId(1), uid, 0, 0),
             disk,
             offset));

@@ -15,6 +15,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.DiskState;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
@@ -92,7 +93,8 @@ final class ClusterLogHost implements LogHost {
             Members.uidOf(self),
             Membership.hostOf(self.getRoles()).orElse(""),
             NodeProfiles.zoneOf(self),
-            files.isEmpty());
+            files.isEmpty(),
+            FormatVersion.LATEST);
     return Members.storeOf(self)
         .map(store -> MetadataReplica.ofStore(this, LogSettings.DEFAULT, store, location))
         .orElseGet(() -> MetadataReplica.ofClient(this, LogSettings.DEFAULT, address));

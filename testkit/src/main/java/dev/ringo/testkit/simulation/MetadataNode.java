@@ -2,6 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.DiskState;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
@@ -25,6 +26,9 @@ final class MetadataNode implements LogHost {
   final int number;
   final MemoryLogStorage committed = new MemoryLogStorage();
   final MemoryLogStorage votes = new MemoryLogStorage();
+
+  /** What the release of the next process supports. */
+  int maxFormatVersion = FormatVersion.LATEST;
 
   private final MetadataWorld world;
   private final String zone;
@@ -102,7 +106,8 @@ final class MetadataNode implements LogHost {
                             this,
                             world.settings,
                             id,
-                            new StoreLocation(address(), uid, "host" + number, zone, false)))
+                            new StoreLocation(
+                                address(), uid, "host" + number, zone, false, maxFormatVersion)))
                 .orElseGet(() -> MetadataReplica.ofClient(this, world.settings, address())));
     run(MetadataReplica::register);
   }

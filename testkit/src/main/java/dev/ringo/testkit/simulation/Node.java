@@ -2,6 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.DiskState;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.VoterId;
@@ -157,7 +158,7 @@ final class Node {
   ClusterRecord registration() {
     return new ClusterRecord.RegisterStore(
         storeId(),
-        new StoreLocation(toString(), process, "host", "", !durable),
+        new StoreLocation(toString(), process, "host", "", !durable, FormatVersion.LATEST),
         new VoterProgress(new VoterId(process), process, 0, 0),
         DiskState.synced(0),
         offset);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
@@ -392,5 +393,28 @@ final class MetadataLogTest {
         .contains("is missing too");
     assertThat(survivor.recover(storesOf(world.nodes.subList(1, 5))).orElseThrow())
         .contains("is running");
+  }
+
+  @Test
+  void theFormatVersionRisesWithTheLastUpgradeAndThenKeepsOldReleasesOut() {
+    grow(3);
+    List<Integer> versions = new ArrayList<>();
+    for (MetadataNode node : world.nodes) {
+      node.crash();
+      node.maxFormatVersion = FormatVersion.LATEST + 1;
+      node.start();
+      world.awaitSettled();
+      versions.add(
+          world.leader().replica().current().image().formatVersion() - FormatVersion.LATEST);
+    }
+    assertThat(versions).containsExactly(0, 0, 1);
+
+    MetadataNode old = world.add("", true);
+    MetadataReplica refused = old.replica();
+    world.await("the refusal", SOON, () -> refused.refusal().isPresent());
+
+    assertThat(refused.refusal().orElseThrow()).contains("format version", "upgrade it");
+    assertThat(refused.isForgotten()).isFalse();
+    assertThat(world.leader().cluster().stores()).hasSize(3);
   }
 }

@@ -1,0 +1,16 @@
+package dev.ringo.metadata.image;
+
+/**
+ * The version of the formats that a cluster writes, in its files and messages, like Kafka's {@code
+ * metadata.version} (KIP-778). A release that changes a format raises {@link #LATEST}, and writes
+ * the old format while {@link MetadataImage#formatVersion} is lower.
+ */
+public final class FormatVersion {
+  /** The formats of release 0.1.0, with which every cluster begins. */
+  public static final int FIRST = 1;
+
+  /** The highest version that this release can read and write. */
+  public static final int LATEST = 1;
+
+  private FormatVersion() {}
+}
