@@ -151,7 +151,7 @@ export default defineConfig({
         'docs/disk-format',
         'docs/backup-format',
       ]),
-      group('Performance and reliability', ['docs/performance', 'docs/reliability', 'docs/known-issues']),
+      group('Performance and reliability', ['docs/performance', 'docs/reliability', 'docs/limits', 'docs/known-issues']),
       group(
         'Contributors',
         ['CONTRIBUTING', 'docs/architecture', 'docs/protocols', 'docs/testing', 'docs/internal-settings', 'SECURITY', 'CHANGELOG'],
