@@ -55,7 +55,7 @@ public final class PercentEncoding {
    * Decodes a text once, and encodes its other characters in UTF-8.
    *
    * @throws IllegalArgumentException if an escape is broken
-   * @throws dev.ringo.client.CodecException if the text has an unpaired surrogate
+   * @throws dev.ringo.model.CodecException if the text has an unpaired surrogate
    */
   public static byte[] decodeText(String text) {
     // URLDecoder would accept "%-0".

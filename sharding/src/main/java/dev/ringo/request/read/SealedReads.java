@@ -214,7 +214,7 @@ public record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor
             executor);
   }
 
-  /** Implements {@link KeyLookups#chunksWith}. */
+  /** Implements {@code KeyLookups.chunksWith}. */
   CompletionStage<List<Long>> chunksWith(
       DomainName domain, byte[] key, ChunkRange range, long deadlineNanos) {
     return nodes
