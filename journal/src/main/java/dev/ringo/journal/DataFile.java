@@ -256,7 +256,7 @@ final class DataFile {
     if (exists()) {
       return;
     }
-    Files.createDirectories(directory);
+    Disk.ensureDirectory(directory);
     InfoFile.write(directory, Map.of("persistenceId", persistenceId));
     long fresh = freshId();
     Disk.replace(path(), EventReader.firstFrame(fresh));

@@ -205,7 +205,7 @@ public final class FileSnapshots extends SnapshotStore {
   private void save(SnapshotMetadata metadata, Object snapshot) throws IOException {
     Path directory = files.directoryOf(metadata.persistenceId());
     if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
+      Disk.ensureDirectory(directory);
       InfoFile.write(directory, Map.of("persistenceId", metadata.persistenceId()));
       Disk.forceDirectory(files.root());
     }

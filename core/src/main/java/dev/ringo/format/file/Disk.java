@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -22,6 +23,20 @@ public final class Disk {
   private static final int SMALL_READ_BYTES = 32 * 1024;
 
   private Disk() {}
+
+  /**
+   * Creates a directory unless it exists. Fails if its parent is gone, as after an unmount, so that
+   * nothing is written to the disk below.
+   */
+  public static void ensureDirectory(Path directory) throws IOException {
+    try {
+      Files.createDirectory(directory);
+    } catch (FileAlreadyExistsException e) {
+      if (!Files.isDirectory(directory)) {
+        throw e;
+      }
+    }
+  }
 
   /** Makes files that were created, renamed or deleted in a directory survive the loss of power. */
   public static void forceDirectory(Path directory) throws IOException {

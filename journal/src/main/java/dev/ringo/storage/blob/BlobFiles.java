@@ -132,7 +132,7 @@ public final class BlobFiles {
 
   /** Deletes the blobs that the previous process was receiving, as their clients are gone. */
   public void clearIncoming() throws IOException {
-    Files.createDirectories(incoming());
+    Disk.ensureDirectory(incoming());
     for (Path file : blobsIn(incoming())) {
       Files.deleteIfExists(file);
     }

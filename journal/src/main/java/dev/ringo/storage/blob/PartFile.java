@@ -121,7 +121,7 @@ public final class PartFile implements AutoCloseable {
   public static void createDirectoryOf(Path file) throws IOException {
     Path directory = file.getParent();
     if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
+      Disk.ensureDirectory(directory);
       Disk.forceDirectory(directory.getParent());
     }
   }

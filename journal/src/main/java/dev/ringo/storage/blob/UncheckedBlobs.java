@@ -1,5 +1,6 @@
 package dev.ringo.storage.blob;
 
+import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public final class UncheckedBlobs {
   public synchronized void add(ChunkId chunk) throws IOException {
     Path marker = markers.resolve(chunk.directoryName());
     if (!Files.exists(marker)) {
-      Files.createDirectories(markers);
+      Disk.ensureDirectory(markers);
       Files.write(marker, new byte[0]);
       try {
         sync();

@@ -1,6 +1,7 @@
 package dev.ringo.maintenance.compaction;
 
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.format.file.Disk;
 import dev.ringo.model.ScanCursor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class GarbageLedger {
     StringBuilder text = new StringBuilder(cursor.toString());
     garbage.forEach((chunk, bytes) -> text.append('\n').append(chunk).append(' ').append(bytes));
     try {
-      Files.createDirectories(file.get().getParent());
+      Disk.ensureDirectory(file.get().getParent());
       CheckedFile.replace(file.get(), text.toString());
       isSaved = true;
     } catch (IOException e) {
