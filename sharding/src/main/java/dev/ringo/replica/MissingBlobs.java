@@ -15,9 +15,11 @@ import dev.ringo.throttle.ReplicationThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +45,8 @@ public final class MissingBlobs {
   /** The names of the blobs being pulled, with the times of the requests. */
   private final Map<String, Long> pulling = new HashMap<>();
 
-  /**
-   * The missing blobs that the throttle has counted, with the times from which they may be pulled.
-   */
-  private final Map<String, Long> reserved = new HashMap<>();
+  /** The missing blobs that the throttle has admitted. */
+  private final Set<String> admitted = new HashSet<>();
 
   /** The backoff after the disk was full; null if it has space. */
   private Duration backoff;
@@ -89,7 +89,7 @@ public final class MissingBlobs {
     List<NodeId> nodes = current.map(ChunkState::nodes).orElse(List.of());
     boolean isCatchUp = append.append().end().index() <= append.append().committed();
     boolean isExempt = current.filter(MissingBlobs::isShortOfReplicas).isPresent();
-    reserved.keySet().retainAll(missing.stream().map(BlobRef::name).toList());
+    admitted.retainAll(missing.stream().map(BlobRef::name).toList());
     for (BlobRef value : missing) {
       Long since = pulling.get(value.name());
       if (blobs.isPresent()
@@ -104,7 +104,8 @@ public final class MissingBlobs {
 
   /** Whether so few replicas are in sync that writes may be waiting for this one. */
   private static boolean isShortOfReplicas(ChunkState state) {
-    return state.inSync().size() <= state.info().replicationFactor() / 2;
+    return state.inSync().size()
+        <= Math.max(state.info().replicationFactor(), state.replicas().size()) / 2;
   }
 
   /**
@@ -113,14 +114,15 @@ public final class MissingBlobs {
    */
   private boolean isAdmitted(BlobRef value, boolean isExempt, long now) {
     ReplicationThrottle throttle = blobs.orElseThrow().throttle();
-    if (isExempt && reserved.putIfAbsent(value.name(), now) == null) {
+    if (admitted.contains(value.name())) {
+      return true;
+    } else if (isExempt) {
       throttle.record(value.length(), now);
+    } else if (throttle.tryReserve(value.length(), now).isEmpty()) {
+      return false;
     }
-    return isExempt
-        || now
-                - reserved.computeIfAbsent(
-                    value.name(), name -> throttle.reserve(value.length(), now))
-            >= 0;
+    admitted.add(value.name());
+    return true;
   }
 
   /** Whether pulls are backing off because the disk was recently full. */

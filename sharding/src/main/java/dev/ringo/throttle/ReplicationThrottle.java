@@ -11,7 +11,7 @@ import java.util.Optional;
  * <pre>
  *   chunk files with their blobs      the owner's node       tryReserveStep
  *   catch-up appends                  the owner's node       tryReserve
- *   the blobs of those appends        the replica's node     reserve
+ *   the blobs of those appends        the replica's node     tryReserve
  *   damaged entries and blobs         the replica's node     record
  *   catch-up that writes wait for     either                 record
  * </pre>
@@ -93,13 +93,6 @@ public final class ReplicationThrottle {
   /** Refunds the unused part of a reservation, or charges the excess. */
   public void settle(Reservation reserved, long actualBytes, long now) {
     limit(reserved.isRebalance()).consume(actualBytes - reserved.bytes(), now);
-  }
-
-  /** Reserves bytes at the catch-up rate, and returns the time from which they may be copied. */
-  public long reserve(long bytes, long now) {
-    long start = now + catchUp.waitNanos(now);
-    catchUp.consume(bytes, now);
-    return start;
   }
 
   /** Counts bytes that are exempt, because a client may wait for them. Other traffic yields. */

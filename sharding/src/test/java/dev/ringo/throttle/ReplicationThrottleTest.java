@@ -17,7 +17,8 @@ final class ReplicationThrottleTest {
     assertThat(throttle.tryReserve(1500, now)).isPresent();
     throttle.record(1000, now);
 
-    assertThat((throttle.reserve(1000, now) - now) / SECOND).isEqualTo(2);
+    assertThat(throttle.tryReserve(1000, now)).isEmpty();
+    throttle.record(1000, now);
     assertThat(throttle.tryReserveStep(now + 2 * SECOND)).isEmpty();
     assertThat(throttle.tryReserveStep(now + 4 * SECOND)).isPresent();
   }
