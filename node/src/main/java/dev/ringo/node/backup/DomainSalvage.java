@@ -168,9 +168,12 @@ final class DomainSalvage {
             ? source.findIntact(chunk, last.external().get())
             : Optional.empty();
     if ((last.external().isPresent() && blob.isEmpty())
-        || (isManifest(last) && lacksPart(last, blob, missing) && !isEndedInSource(last))) {
+        || (isManifest(last) && lacksPart(last, blob, missing))) {
       missing.remove(missing.size() - 1);
-      report.add(Outcome.DAMAGED, last.key());
+      // Compaction removes the parts of a deleted object, and leaves its manifest.
+      report.add(
+          isManifest(last) && isEndedInSource(last) ? Outcome.PRESENT : Outcome.DAMAGED,
+          last.key());
     }
     for (Retries retries = new Retries(); ; ) {
       stored.refresh(key -> {});
