@@ -125,7 +125,6 @@ public final class Scrubber {
   /** The time of the last check in epoch seconds; 0 to check as soon as possible. */
   private volatile long memoryChecked;
 
-  private long checkedCountsVersion;
   private long rewriteFailed;
   private long saved = now();
   private long lastScrubbed = now();
@@ -303,13 +302,11 @@ public final class Scrubber {
 
   /** Checks the files whose contents are also held in memory, and rewrites damaged ones. */
   private void checkMemoryBackedFiles() {
-    // After a table's replica count was lowered, this node's files may be the only ones.
-    long countsVersion = member.catalog().countsVersion();
-    if (now() - memoryChecked < MEMORY_CHECK_INTERVAL.toSeconds()
-        && countsVersion == checkedCountsVersion) {
+
+    if (now() - memoryChecked < MEMORY_CHECK_INTERVAL.toSeconds()) {
       return;
     }
-    checkedCountsVersion = countsVersion;
+
     memoryChecked = now();
     tables.forEach(this::checkTable);
   }
@@ -376,13 +373,14 @@ public final class Scrubber {
 
   private boolean needsRewrite(PublishedReplica replica) throws IOException {
     ChunkId chunk = replica.info().id();
-    // A rewrite activates the replica, which becomes unreadable if it has lost one of its last
+    // A rewrite that fails replays the file, which is unreadable if it has lost one of its last
     // events.
     boolean isLastCopy =
         member.catalog().states().find(chunk).stream()
             .flatMap(state -> state.inSync().stream())
+            .filter(it -> member.view().membership().reaches(it.storeId()))
             .allMatch(replica.replica()::equals);
-    if (replica.stored().isDamaged() || (isLastCopy && replica.stored().isPassivated())) {
+    if (replica.stored().isDamaged() || isLastCopy) {
       return false;
     }
     FileCheck.Part part =

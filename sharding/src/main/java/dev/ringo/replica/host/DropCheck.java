@@ -7,6 +7,7 @@ import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -41,6 +42,7 @@ final class DropCheck {
   private static final int MAX_PENDING = 1024;
 
   private final MemberServices member;
+  private final boolean isOnDisk;
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
@@ -55,24 +57,23 @@ final class DropCheck {
           new LinkedBlockingQueue<>(),
           new DefaultThreadFactory("ringo-drop-check", true));
 
-  DropCheck(MemberServices member, Map<ChunkId, PublishedReplica> published) {
+  DropCheck(MemberServices member, Map<ChunkId, PublishedReplica> published, boolean isOnDisk) {
+    this.isOnDisk = isOnDisk;
     this.member = member;
     this.published = published;
   }
 
   /**
    * Whether a drop needs a check. In a full replica set, the replacement verified every entry when
-   * it copied it. A table's replicas serve from memory, and verify their files when they start.
+   * it copied it.
    */
   boolean isNeeded(PublishedReplica replica, Remaining remaining) {
-    return !replica.info().isTable()
-        && replica.entries().entries() > 0
-        && mayBeDamagedElsewhere(replica, remaining);
+    return replica.entries().entries() > 0 && mayBeDamagedElsewhere(replica, remaining);
   }
 
   /** A replica that is dropped for a lower count has no replacement. */
   private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
-    return replica.stored().isOnDisk()
+    return isOnDisk
         && remaining.holders().size()
             < member.catalog().counts(replica.info().domain()).highestOf(replica.info());
   }
@@ -111,6 +112,11 @@ final class DropCheck {
 
   private boolean isIntactElsewhere(PublishedReplica replica, Remaining remaining) {
     ChunkId chunk = replica.info().id();
+    if (replica.info().isTable()) {
+      // A table's replicas serve from memory, so a fetch would not read their files.
+      return remaining.holders().stream()
+          .anyMatch(holder -> TableFileCheck.isIntactOn(member.rpc(), holder.node(), chunk));
+    }
     long last = remaining.log().commonWith(replica.log());
     for (long next = 1; next <= last; ) {
       List<Batch> batches = fetch(chunk, remaining.holders(), next, last);

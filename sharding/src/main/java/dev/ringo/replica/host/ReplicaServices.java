@@ -8,11 +8,13 @@ import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeResources;
+import dev.ringo.replica.Replica;
 import dev.ringo.replica.read.LookupServer;
 import dev.ringo.replica.read.OwnedReader;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.ProfileReporter;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
@@ -62,6 +64,11 @@ public final class ReplicaServices {
         isOnDisk
             ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))
             : Runnable::run);
+    if (isOnDisk) {
+      TableFileCheck.start(
+          system,
+          chunk -> host.tell(new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE)));
+    }
     ProfileReporter.start(member, node.limit(), isOnDisk);
     return host;
   }

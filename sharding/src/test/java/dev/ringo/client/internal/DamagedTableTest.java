@@ -8,6 +8,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.Codec;
 import dev.ringo.model.FetchResult.Present;
 import dev.ringo.model.GetOptions;
@@ -19,7 +20,9 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -52,11 +55,7 @@ final class DamagedTableTest {
         // The value is in the events at first, and then in a snapshot.
         Path file = fileWithValue(node.path());
         damage(file);
-        if (times == 0) {
-          client.scrub();
-        } else {
-          await(client.setReplicaCount(DomainName.of("t"), 1, AWAIT_TIMEOUT));
-        }
+        client.scrub();
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
@@ -68,7 +67,30 @@ final class DamagedTableTest {
       assertThat(await(table.fetch("k")))
           .isInstanceOfSatisfying(
               Present.class, found -> assertThat(found.value()).isEqualTo(VALUE));
+
+      NodeDirectory second = NodeDirectory.create(root, NodeId.random());
+      cluster.join(second);
+      checkLoweredCount(client, Map.of(node.node(), node.path(), second.node(), second.path()));
     }
+  }
+
+  /** Both files are damaged, so the surplus replica has to wait until the other is rewritten. */
+  private static void checkLoweredCount(RingoClient client, Map<NodeId, Path> nodes)
+      throws Exception {
+    DomainName name = DomainName.of("t");
+    Callable<List<ChunkStatus>> replicas = () -> await(client.replicasOf(name, AWAIT_TIMEOUT));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(replicas, all -> all.stream().filter(it -> it.state().counts()).count() == 2);
+    for (Path node : nodes.values()) {
+      damage(fileWithValue(node));
+    }
+
+    await(client.setReplicaCount(name, 1, AWAIT_TIMEOUT));
+
+    ChunkStatus last =
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(replicas, all -> all.size() == 1).get(0);
+    assertThat(fileWithValue(nodes.get(last.node().id()))).isNotNull();
   }
 
   private static void damage(Path file) throws IOException {

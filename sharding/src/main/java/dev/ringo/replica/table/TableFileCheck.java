@@ -1,0 +1,61 @@
+package dev.ringo.replica.table;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.journal.FileCheck;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.metadata.view.NodeRpc;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.ControlMessage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Tells other nodes whether this node could restart from its files of a table's partition. */
+public final class TableFileCheck {
+  private static final String NAME = "ringo-table-file-check";
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  record Check(ChunkId chunk, ActorRef<Boolean> replyTo) implements ControlMessage {}
+
+  private TableFileCheck() {}
+
+  /**
+   * Starts to answer on a node with a disk.
+   *
+   * @param rewrite has a damaged replica written again from its memory
+   */
+  public static void start(ActorSystem<?> system, Consumer<ChunkId> rewrite) {
+    Behavior<Check> behavior =
+        Behaviors.receiveMessage(
+            check -> {
+              boolean isIntact = isIntact(system, TableReplica.persistenceIdOf(check.chunk()).id());
+              if (!isIntact) {
+                rewrite.accept(check.chunk());
+              }
+              check.replyTo().tell(isIntact);
+              return Behaviors.same();
+            });
+    PermanentActor.start(system, behavior, NAME, DispatcherSelector.blocking());
+  }
+
+  private static boolean isIntact(ActorSystem<?> system, String id) {
+    try {
+      return FileCheck.part(system, id, 0, Integer.MAX_VALUE).damaged().isEmpty()
+          && FileSnapshots.check(system, id).damaged().isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Asks a node, and blocks for up to a minute. False if it does not reply. */
+  public static boolean isIntactOn(NodeRpc rpc, NodeId node, ChunkId chunk) {
+    return rpc.<Check, Boolean>await(node, NAME, replyTo -> new Check(chunk, replyTo), TIMEOUT)
+        .orElse(false);
+  }
+}
