@@ -25,9 +25,4 @@ public record ObjectEntry(
   public EntryId origin() {
     return attributes.origin().orElse(id);
   }
-
-  /** Returns the id of the version that this entry creates, if it creates one. */
-  public VersionId versionId() {
-    return attributes.isNullVersion() ? VersionId.NULL : new VersionId(origin());
-  }
 }

@@ -19,11 +19,6 @@ public final class PartLiveness {
   /** The ids of the uploads that were completed or aborted. */
   private final Set<EntryId> ended = new HashSet<>();
 
-  /** Whether an upload is known to be completed or aborted. */
-  public boolean hasEnded(EntryId upload) {
-    return ended.contains(upload);
-  }
-
   /** Applies an entry of the key. */
   public void add(ObjectEntry entry) {
     if (entry.kind() == EntryKind.MANIFEST || entry.kind() == EntryKind.ABORT) {

@@ -2,10 +2,7 @@ package dev.ringo.metadata;
 
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import java.util.Optional;
-import java.util.stream.LongStream;
 
 /**
  * A domain or table in the catalog.
@@ -59,13 +56,5 @@ public record CatalogEntry(
   public ChunkInfo firstChunk() {
     int partitions = table ? Math.toIntExact(chunks) : 0;
     return new ChunkInfo(domain, 0, nrepl, keycache, noindex, creation, partitions);
-  }
-
-  /** Returns the chunk or partition with an id. Hashes the name once for each chunk. */
-  public Optional<ChunkInfo> find(ChunkId id) {
-    return LongStream.range(0, chunks)
-        .mapToObj(firstChunk()::at)
-        .filter(chunk -> chunk.id().equals(id))
-        .findFirst();
   }
 }

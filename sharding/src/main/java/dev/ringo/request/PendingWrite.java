@@ -151,7 +151,7 @@ public final class PendingWrite<T> extends PendingRequest<T> {
     return second;
   }
 
-  public byte[] entry() {
+  byte[] entry() {
     return entry;
   }
 

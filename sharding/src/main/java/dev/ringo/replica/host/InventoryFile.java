@@ -49,7 +49,7 @@ public final class InventoryFile {
   }
 
   /** Returns each chunk's last row before any damage. The rows may be stale. */
-  public synchronized Map<ChunkId, InventoryRow> read() {
+  synchronized Map<ChunkId, InventoryRow> read() {
     Map<ChunkId, InventoryRow> rows = new HashMap<>();
     appendsUntilCompaction = 0;
     try {
@@ -74,7 +74,7 @@ public final class InventoryFile {
     return rows;
   }
 
-  public synchronized void append(InventoryRow row) {
+  synchronized void append(InventoryRow row) {
     try {
       if (appendsUntilCompaction <= 0) {
         compact();

@@ -40,7 +40,7 @@ public record InventoryRow(
   record Fingerprint(long dataBytes, int dataKey, long dataModified, long directoryModified) {
 
     /** Reads the attributes of a replica's directory and data file, without opening either. */
-    public static Fingerprint of(Path directory) throws IOException {
+    static Fingerprint of(Path directory) throws IOException {
       Map<String, Object> data =
           Files.readAttributes(
               directory.resolve(EventReader.DATA_FILE), "unix:size,ino,lastModifiedTime");
@@ -51,7 +51,7 @@ public record InventoryRow(
           Files.getLastModifiedTime(directory).to(TimeUnit.NANOSECONDS));
     }
 
-    public boolean matches(Path directory) {
+    boolean matches(Path directory) {
       try {
         return equals(of(directory));
       } catch (IOException e) {
@@ -61,7 +61,7 @@ public record InventoryRow(
   }
 
   /** Returns the row of a replica whose actor has stopped. */
-  public static InventoryRow of(PublishedReplica replica, Fingerprint fingerprint) {
+  static InventoryRow of(PublishedReplica replica, Fingerprint fingerprint) {
     return new InventoryRow(
         fingerprint,
         replica.replica(),

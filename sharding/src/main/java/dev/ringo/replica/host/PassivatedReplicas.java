@@ -64,7 +64,7 @@ public final class PassivatedReplicas {
   }
 
   /** Returns the replicas whose files have not changed since their rows were written. Blocks. */
-  public Map<ChunkId, PublishedReplica> restore() {
+  Map<ChunkId, PublishedReplica> restore() {
     Set<String> incomplete;
     try {
       incomplete = Set.copyOf(FileJournal.incompleteDirectories(system));

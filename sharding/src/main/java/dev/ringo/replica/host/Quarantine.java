@@ -64,8 +64,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   }
 
   /** Whether another replica can replace the one on a node, which must not be the last in sync. */
-  public static boolean canReplace(
-      FindReplicaReply.Found other, NodeId unreadable, ChunkState state) {
+  static boolean canReplace(FindReplicaReply.Found other, NodeId unreadable, ChunkState state) {
     boolean isLastInSync =
         state.inSync().size() == 1 && state.inSync().get(0).node().equals(unreadable);
     return !isLastInSync

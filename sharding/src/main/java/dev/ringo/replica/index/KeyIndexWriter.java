@@ -105,7 +105,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
     wake.run();
   }
 
-  public IndexView open(DomainName domain) {
+  IndexView open(DomainName domain) {
     return coverage.atomically(
         domain,
         covered ->
@@ -114,7 +114,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
                 : new IndexView(covered, Optional.of(index.reader(covered.domain, covered))));
   }
 
-  public SealedKeyIndex.Stats stats() {
+  SealedKeyIndex.Stats stats() {
     LsmIndex.Stats stats = index.stats();
     return new SealedKeyIndex.Stats(
         coverage.coveredCount(),
@@ -135,7 +135,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
   }
 
   /** Does a bounded amount of work, and returns the time until more is due. */
-  public long step(long now) {
+  long step(long now) {
     load();
     index.checkSuspects();
     indexer.examineChanges(now);
@@ -204,7 +204,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
   }
 
   /** See {@link SealedKeyIndex#purge}. */
-  public void purge(DomainName domain, byte[] key) {
+  void purge(DomainName domain, byte[] key) {
     load();
     Map<Source, IndexedReplica> replicas = new HashMap<>();
     try {
@@ -245,7 +245,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
         .keys(new byte[0], chunk -> true);
   }
 
-  public void close() {
+  void close() {
     try (storage) {
       coverage.clear();
       index.commit();

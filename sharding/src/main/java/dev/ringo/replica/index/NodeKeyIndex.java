@@ -80,7 +80,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
     return started;
   }
 
-  public void stop() {
+  void stop() {
     isStopping = true;
     wakeups.release();
     stopped.completeOnTimeout(null, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();

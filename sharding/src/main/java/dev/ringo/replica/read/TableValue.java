@@ -31,7 +31,7 @@ public record TableValue(long version, byte[] frames) {
    *
    * @param maxBytes see {@link TableReadRequest}
    */
-  public static List<TableValue> of(TableLog table, List<byte[]> keys, long upTo, int maxBytes) {
+  static List<TableValue> of(TableLog table, List<byte[]> keys, long upTo, int maxBytes) {
     List<TableValue> values = new ArrayList<>();
     long bytes = 0;
     for (byte[] key : keys) {

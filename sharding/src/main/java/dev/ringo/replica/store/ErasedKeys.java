@@ -83,7 +83,7 @@ public final class ErasedKeys {
   }
 
   /** Follows a change of the image. Only a snapshot takes time for each known erasure. */
-  public synchronized void apply(MetadataDelta delta, boolean hasReplicas) {
+  synchronized void apply(MetadataDelta delta, boolean hasReplicas) {
     Known before = known;
     ErasuresImage logged = delta.after().erasures();
     ErasuresImage unlogged = before.unlogged;

@@ -29,7 +29,7 @@ public final class TableState extends StoredReplicaState {
     this.entries = new TableLog(settings.deduplicationWindow());
   }
 
-  public static TableState of(TableSnapshot snapshot, TableSettings settings, StorageLimit limit) {
+  static TableState of(TableSnapshot snapshot, TableSettings settings, StorageLimit limit) {
     TableState state = new TableState(settings, limit);
     state.log().apply(snapshot.log());
     state.entries = snapshot.entries().log();

@@ -61,7 +61,7 @@ public final class FetchPipeline {
    * @param readAheadBytes approximate limit for the bytes in flight
    * @throws IOException if no source supplies them
    */
-  public Appended next(List<Source> sources, long readAheadBytes) throws IOException {
+  Appended next(List<Source> sources, long readAheadBytes) throws IOException {
     long window = Math.min(WINDOW, 1 + readAheadBytes / LocalLog.MAX_READ_BYTES);
     for (int attempt = 0; attempt < sources.size(); attempt++) {
       fill(sources.get(failovers % sources.size()), window);

@@ -88,11 +88,11 @@ public record Erasures(
    * @param newestSecond the highest epoch second in the ids to erase
    */
   record Target(byte[] key, Optional<EntryId> version, long newestSecond) {
-    public Target upTo(long second) {
+    Target upTo(long second) {
       return new Target(key, version, second);
     }
 
-    public String id(ChunkInfo chunk) {
+    String id(ChunkInfo chunk) {
       return Erasure.idOf(chunk.creation(), key, version);
     }
   }

@@ -14,10 +14,6 @@ public record Content(byte[] bytes, Optional<SpooledBlob> file) {
     return new Content(bytes, Optional.empty());
   }
 
-  public static Content of(SpooledBlob file) {
-    return new Content(new byte[0], Optional.of(file));
-  }
-
   public long length() {
     return file.map(blob -> blob.value().length()).orElse((long) bytes.length);
   }

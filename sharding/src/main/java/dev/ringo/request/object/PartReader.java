@@ -68,7 +68,7 @@ public final class PartReader {
   }
 
   /** Streams the object from one byte offset, inclusive, to another, exclusive. */
-  public Source<ByteString, NotUsed> stream(long from, long to) {
+  Source<ByteString, NotUsed> stream(long from, long to) {
     return Source.lazyCompletionStage(this::list)
         .mapConcat(parts -> parts.between(from, to))
         .mapAsync(

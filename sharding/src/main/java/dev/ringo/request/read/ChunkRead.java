@@ -54,7 +54,7 @@ public sealed interface ChunkRead {
     }
 
     /** Adds the values that follow, or returns the failure to read them. */
-    public ChunkRead with(ChunkRead following) {
+    ChunkRead with(ChunkRead following) {
       if (following instanceof Values more) {
         List<Value> all = new ArrayList<>(values);
         all.addAll(more.values);

@@ -70,7 +70,7 @@ public record Gets(
       BinaryOperator<T> join) {}
 
   /** Returns the first page of a key's values, or only its first or its newest value. */
-  public CompletionStage<ValuesResult<Value>> get(
+  CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, Mode mode, GetOptions options, ReplyBudget budget) {
 
     long end = chunks.of(domain);
@@ -98,13 +98,13 @@ public record Gets(
   /** A key's first value, if it has one up to an index of the newest chunk. */
   public record Probe(ValuePage<Value> page, long chunk, long index) {
 
-    public Probe with(ValuePage<Value> other) {
+    Probe with(ValuePage<Value> other) {
       return new Probe(other, chunk, index);
     }
   }
 
   /** Looks for any value of a key. Fails with a {@link ReadException} if that is uncertain. */
-  public CompletionStage<Probe> probe(
+  CompletionStage<Probe> probe(
       DomainName domain, byte[] key, GetOptions options, ReplyBudget budget) {
     Selection selection = Selection.ofKey(key, options.times());
     ReadRequest template =
@@ -194,7 +194,7 @@ public record Gets(
   }
 
   /** Returns the next values of an earlier get. */
-  public CompletionStage<ValuesResult<Value>> next(
+  CompletionStage<ValuesResult<Value>> next(
       ReadRequest template,
       List<ChunkRange> remaining,
       Optional<Failure> incomplete,
@@ -272,7 +272,7 @@ public record Gets(
   }
 
   /** Returns the first keys of a selection, at most {@code max}. */
-  public CompletionStage<KeysResult> keys(
+  CompletionStage<KeysResult> keys(
       DomainName domain, Selection selection, int max, GetOptions options, ReplyBudget budget) {
     long end = chunks.of(domain);
     // For each page of deleted keys, the indexes with their tombstones pass all later ones too.
@@ -300,7 +300,7 @@ public record Gets(
    * Implements {@link dev.ringo.objects.search.DomainIndex.Transport}. Asks only for the chunks in
    * the searches' ranges.
    */
-  public CompletionStage<ValuesResult<Matches>> search(
+  CompletionStage<ValuesResult<Matches>> search(
       DomainName domain,
       List<KeySearch> searches,
       int maxBytes,

@@ -169,7 +169,7 @@ public final class MinorityReads {
   }
 
   /** In a minority, replaces a failure that depends on other nodes or on a current image. */
-  public <T> T explain(T result, Function<Failure, T> failed) {
+  <T> T explain(T result, Function<Failure, T> failed) {
     if (!(result instanceof FailedResult outcome) || !isInMinority()) {
       return result;
     }

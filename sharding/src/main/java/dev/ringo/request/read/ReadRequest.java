@@ -32,7 +32,7 @@ public record ReadRequest(
     boolean allowsOversized,
     GetOptions options) {
 
-  public ChunkId chunk() {
+  ChunkId chunk() {
     return ChunkId.of(number, domain);
   }
 

@@ -45,7 +45,7 @@ public final class ReplyBudget {
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
-  public int max() {
+  int max() {
     return max;
   }
 
@@ -57,7 +57,7 @@ public final class ReplyBudget {
    * Grows the share to the given size. Returns false and changes nothing if that would exceed the
    * budget, or after its release. Always succeeds for the only get in flight.
    */
-  public synchronized boolean growTo(int newBytes) {
+  synchronized boolean growTo(int newBytes) {
     if (isReleased) {
       return false;
     }
@@ -71,7 +71,7 @@ public final class ReplyBudget {
     return true;
   }
 
-  public synchronized void release() {
+  synchronized void release() {
     total.addAndGet(-bytes);
     bytes = 0;
     isReleased = true;

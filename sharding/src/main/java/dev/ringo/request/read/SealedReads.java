@@ -128,8 +128,7 @@ public record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor
   }
 
   /** Returns the first keys of a selection. */
-  public CompletionStage<ChunkRead.Keys> keys(
-      ReadRequest template, ChunkRange range, ReplyBudget budget) {
+  CompletionStage<ChunkRead.Keys> keys(ReadRequest template, ChunkRange range, ReplyBudget budget) {
     int max = template.maxEntries();
     return nodes
         .ask(
@@ -154,7 +153,7 @@ public record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor
   }
 
   /** Returns the matches of the first searches of a selection. */
-  public CompletionStage<ChunkRead.Searched> search(
+  CompletionStage<ChunkRead.Searched> search(
       ReadRequest template, ChunkRange range, ReplyBudget budget) {
     List<KeySearch> searches = template.selection().searches();
     return nodes

@@ -42,11 +42,11 @@ public final class RecentScans {
                 .asMap());
   }
 
-  public ScanLease lease() {
+  ScanLease lease() {
     return lease;
   }
 
-  public void onPage(DomainName bucket, Scan scan, ScanResult result) {
+  void onPage(DomainName bucket, Scan scan, ScanResult result) {
     Scan rest = result instanceof ScanResult.Page page ? page.more().orElse(scan) : scan;
     rest.end().ifPresent(end -> snapshots.add(new Snapshot(bucket, end)));
   }

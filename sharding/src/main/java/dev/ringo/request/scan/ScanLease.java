@@ -26,7 +26,7 @@ public record ScanLease(Duration duration, boolean isRenewable) {
           "the scan keeps falling behind the writes to its bucket, and compaction may have removed objects before it read their replacements: read faster, or follow the bucket");
 
   /** Sets the continuation of a page that was requested and completed at the given times. */
-  public ScanResult apply(Scan scan, Page page, long startNanos, long nowNanos) {
+  ScanResult apply(Scan scan, Page page, long startNanos, long nowNanos) {
     if (scan.extensions() > MAX_EXTENSIONS) {
       return new ScanResult.ScanFailed(TOO_SLOW);
     }

@@ -52,18 +52,17 @@ public record Scans(
       GetOptions options,
       ReplyBudget budget) {
 
-    public ReadRequest of(long chunk, long from, long upTo) {
+    ReadRequest of(long chunk, long from, long upTo) {
 
       return new ReadRequest(
           domain, chunk, selection, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
     }
 
-    public ScanContext with(Scan other) {
+    ScanContext with(Scan other) {
       return new ScanContext(domain, other, selection, max, options, budget);
     }
 
-    public Page page(
-        List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
+    Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
       Optional<DomainName> internalName = Optional.of(domain);
       return new Page(
           entries,
@@ -73,7 +72,7 @@ public record Scans(
   }
 
   /** Returns the next page, with at most {@code max} entries. */
-  public CompletionStage<ScanResult> page(
+  CompletionStage<ScanResult> page(
       DomainName domain,
       Scan scan,
       Selection selection,

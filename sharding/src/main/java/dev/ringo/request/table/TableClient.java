@@ -157,7 +157,7 @@ public final class TableClient {
    *
    * @param maxBytes 0 to only count the keys
    */
-  public CompletionStage<TablePage> page(
+  CompletionStage<TablePage> page(
       Partitions table,
       int partition,
       boolean keysOnly,

@@ -15,7 +15,7 @@ record TableVersions(long base) {
   private static final int BITS = 40;
 
   /** Returns the versions of a table with an internal name. */
-  public static TableVersions of(DomainName table) {
+  static TableVersions of(DomainName table) {
     return new TableVersions((long) table.deletions() << BITS);
   }
 

@@ -53,7 +53,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
       new Failure(Reason.TIMEOUT, "timed out checking whether the key has a value");
 
   /** Returns the reason why a put's condition cannot be checked, if there is one. */
-  public Optional<Failure> check(PutOptions options) {
+  Optional<Failure> check(PutOptions options) {
     return options.isIfAbsent() && (options.id().isPresent() || options.sequence().isPresent())
         ? Optional.of(
             new Failure(Reason.INVALID, "a restored or sequenced put cannot have a condition"))
@@ -65,7 +65,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
    *
    * @param send sends one attempt to the owner
    */
-  public CompletionStage<PutResult> put(
+  CompletionStage<PutResult> put(
       DomainName domain,
       PendingWrite<PutResult> put,
       PutOptions options,
@@ -114,7 +114,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
       this.last = put;
     }
 
-    public CompletionStage<PutResult> next(ChunkInfo domain) {
+    CompletionStage<PutResult> next(ChunkInfo domain) {
       if (domain.isTable() || domain.noindex()) {
         return completedFuture(failed(domain.isTable() ? KnownChunks.IS_TABLE : UNINDEXED));
       } else if (last.isOverdue(System.nanoTime())) {

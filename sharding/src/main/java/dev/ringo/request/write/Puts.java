@@ -102,11 +102,11 @@ public final class Puts {
             .lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
   }
 
-  public ValueLimits limits() {
+  ValueLimits limits() {
     return limits;
   }
 
-  public IncomingBlob receive(DomainName domain) throws IOException {
+  IncomingBlob receive(DomainName domain) throws IOException {
     EntryId upload = requests.newId();
     return local
         .blobs()
