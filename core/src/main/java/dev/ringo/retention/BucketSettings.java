@@ -1,8 +1,20 @@
 package dev.ringo.retention;
 
 import dev.ringo.format.CodecTag;
+import dev.ringo.retention.PolicyChange.BucketSetting;
+import dev.ringo.retention.PolicyChange.SetCors;
+import dev.ringo.retention.PolicyChange.SetCreated;
+import dev.ringo.retention.PolicyChange.SetDefaultRetention;
+import dev.ringo.retention.PolicyChange.SetGrants;
+import dev.ringo.retention.PolicyChange.SetLifecycle;
+import dev.ringo.retention.PolicyChange.SetRegion;
+import dev.ringo.retention.PolicyChange.SetTags;
+import dev.ringo.retention.PolicyChange.SetVersioning;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
@@ -11,17 +23,10 @@ import org.pcollections.TreePSet;
 /**
  * The settings of a domain as an S3 bucket.
  *
- * @param created when the S3 API created the domain; 1970 for a domain of the native API
- * @param defaultRetention encoded as in the attributes of a version; 0 for none
+ * @param values those that differ from their defaults, in the order of their tags. So a new type of
+ *     setting does not change the stored layout
  */
-public record BucketSettings(
-    PSortedSet<Flag> flags,
-    Instant created,
-    Optional<String> region,
-    VersioningStatus versioning,
-    PSortedMap<String, String> tags,
-    long defaultRetention,
-    BucketRules rules) {
+public record BucketSettings(PSortedSet<Flag> flags, List<BucketSetting> values) {
 
   /**
    * A property that is never unset. It is announced once the leases from before it have expired.
@@ -49,47 +54,75 @@ public record BucketSettings(
     ENABLED
   }
 
-  static final BucketSettings NONE =
-      new BucketSettings(
-          TreePSet.empty(),
-          Instant.EPOCH,
-          Optional.empty(),
-          VersioningStatus.UNSET,
-          TreePMap.empty(),
-          0,
-          BucketRules.NONE);
+  static final BucketSettings NONE = new BucketSettings(TreePSet.empty(), List.of());
+
+  private static final List<BucketSetting> DEFAULTS =
+      List.of(
+          new SetCreated(Instant.EPOCH),
+          new SetVersioning(VersioningStatus.UNSET),
+          new SetTags(TreePMap.empty()),
+          new SetDefaultRetention(0),
+          new SetCors(List.of()),
+          new SetLifecycle(List.of()),
+          new SetGrants(List.of()));
 
   public boolean has(Flag flag) {
     return flags.contains(flag);
   }
 
-  BucketSettings withFlag(Flag value) {
+  /** Returns when the S3 API created the domain; 1970 for a domain of the native API. */
+  public Instant created() {
+    return get(SetCreated.class).time();
+  }
+
+  public Optional<String> region() {
+    return find(SetRegion.class, values).map(SetRegion::region);
+  }
+
+  public VersioningStatus versioning() {
+    return get(SetVersioning.class).status();
+  }
+
+  public PSortedMap<String, String> tags() {
+    return get(SetTags.class).tags();
+  }
+
+  /** Returns it encoded as in the attributes of a version; 0 for none. */
+  public long defaultRetention() {
+    return get(SetDefaultRetention.class).encoded();
+  }
+
+  public BucketRules rules() {
+    return new BucketRules(
+        get(SetCors.class).rules(), get(SetLifecycle.class).rules(), get(SetGrants.class).rules());
+  }
+
+  private <T extends BucketSetting> T get(Class<T> type) {
+    return find(type, values).or(() -> find(type, DEFAULTS)).orElseThrow();
+  }
+
+  private static <T> Optional<T> find(Class<T> type, List<BucketSetting> among) {
+    for (BucketSetting setting : among) {
+      if (type.isInstance(setting)) {
+        return Optional.of(type.cast(setting));
+      }
+    }
+    return Optional.empty();
+  }
+
+  BucketSettings withFlag(Flag flag) {
+    return new BucketSettings(flags.plus(flag), values);
+  }
+
+  BucketSettings with(BucketSetting setting) {
     return new BucketSettings(
-        flags.plus(value), created, region, versioning, tags, defaultRetention, rules);
-  }
-
-  BucketSettings withCreated(Instant value) {
-    return new BucketSettings(flags, value, region, versioning, tags, defaultRetention, rules);
-  }
-
-  BucketSettings withRegion(String value) {
-    return new BucketSettings(
-        flags, created, Optional.of(value), versioning, tags, defaultRetention, rules);
-  }
-
-  BucketSettings withVersioning(VersioningStatus value) {
-    return new BucketSettings(flags, created, region, value, tags, defaultRetention, rules);
-  }
-
-  BucketSettings withTags(PSortedMap<String, String> value) {
-    return new BucketSettings(flags, created, region, versioning, value, defaultRetention, rules);
-  }
-
-  BucketSettings withDefaultRetention(long encoded) {
-    return new BucketSettings(flags, created, region, versioning, tags, encoded, rules);
-  }
-
-  BucketSettings withRules(BucketRules value) {
-    return new BucketSettings(flags, created, region, versioning, tags, defaultRetention, value);
+        flags,
+        Stream.concat(
+                values.stream().filter(it -> it.getClass() != setting.getClass()),
+                Stream.of(setting))
+            .filter(it -> !DEFAULTS.contains(it))
+            .sorted(
+                Comparator.comparingInt(it -> it.getClass().getAnnotation(CodecTag.class).value()))
+            .toList());
   }
 }

@@ -154,81 +154,43 @@ public sealed interface PolicyChange {
     }
   }
 
-  /** Records when the S3 API created a bucket. */
-  @CodecTag(8)
-  record SetCreated(Instant time) implements PolicyChange {
+  /** A setting of a bucket, which replaces the earlier one of its type. */
+  sealed interface BucketSetting extends PolicyChange {
     @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      return policy.withBucket(policy.bucket().withCreated(time));
+    default RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().with(this));
     }
   }
+
+  /** Records when the S3 API created a bucket. */
+  @CodecTag(8)
+  record SetCreated(Instant time) implements BucketSetting {}
 
   /** Labels a bucket with a region. */
   @CodecTag(9)
-  record SetRegion(String region) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      return policy.withBucket(policy.bucket().withRegion(region));
-    }
-  }
+  record SetRegion(String region) implements BucketSetting {}
 
   /** Enables or suspends versioning. */
   @CodecTag(10)
-  record SetVersioning(BucketSettings.VersioningStatus status) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      return policy.withBucket(policy.bucket().withVersioning(status));
-    }
-  }
+  record SetVersioning(BucketSettings.VersioningStatus status) implements BucketSetting {}
 
   /** Replaces all tags of a bucket. */
   @CodecTag(11)
-  record SetTags(PSortedMap<String, String> tags) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      return policy.withBucket(policy.bucket().withTags(tags));
-    }
-  }
+  record SetTags(PSortedMap<String, String> tags) implements BucketSetting {}
 
   /** Sets or removes a bucket's default retention. */
   @CodecTag(12)
-  record SetDefaultRetention(long encoded) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      return policy.withBucket(policy.bucket().withDefaultRetention(encoded));
-    }
-  }
+  record SetDefaultRetention(long encoded) implements BucketSetting {}
 
   /** Replaces a bucket's CORS rules. */
   @CodecTag(13)
-  record SetCors(List<CorsRule> rules) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      BucketRules old = policy.bucket().rules();
-      return policy.withBucket(
-          policy.bucket().withRules(new BucketRules(rules, old.lifecycle(), old.grants())));
-    }
-  }
+  record SetCors(List<CorsRule> rules) implements BucketSetting {}
 
   /** Replaces a bucket's lifecycle rules. */
   @CodecTag(14)
-  record SetLifecycle(List<LifecycleRule> rules) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      BucketRules old = policy.bucket().rules();
-      return policy.withBucket(
-          policy.bucket().withRules(new BucketRules(old.cors(), rules, old.grants())));
-    }
-  }
+  record SetLifecycle(List<LifecycleRule> rules) implements BucketSetting {}
 
   /** Replaces a bucket's public access. */
   @CodecTag(15)
-  record SetGrants(List<PublicGrant> rules) implements PolicyChange {
-    @Override
-    public RetentionPolicy applyTo(RetentionPolicy policy) {
-      BucketRules old = policy.bucket().rules();
-      return policy.withBucket(
-          policy.bucket().withRules(new BucketRules(old.cors(), old.lifecycle(), rules)));
-    }
-  }
+  record SetGrants(List<PublicGrant> rules) implements BucketSetting {}
 }

@@ -2,9 +2,11 @@ package dev.ringo.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,5 +38,17 @@ final class BucketSettingsTest {
             Bucket.formatSettings(
                 RetentionPolicy.NONE.with(Bucket.parseSettings(all).orElseThrow())))
         .isEqualTo(all);
+
+    // A backup has the last three in the format of BucketRules.
+    List<Class<?>> saved = new ArrayList<>();
+    Bucket.parseSettings(all).orElseThrow().forEach(it -> saved.add(it.getClass()));
+    saved.addAll(
+        List.of(
+            PolicyChange.SetCors.class,
+            PolicyChange.SetLifecycle.class,
+            PolicyChange.SetGrants.class));
+    assertThat(saved)
+        .as("the settings in a backup")
+        .contains(PolicyChange.BucketSetting.class.getPermittedSubclasses());
   }
 }
