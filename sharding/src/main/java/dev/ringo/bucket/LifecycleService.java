@@ -37,7 +37,6 @@ public final class LifecycleService {
   private static final int MIN_CHECKS_PER_DAY = 20;
 
   private final MemberServices member;
-  private final ObjectStore objects;
   private final Catalog catalog;
   private final LocalBuckets buckets;
   private final ObjectStore store;
@@ -52,7 +51,6 @@ public final class LifecycleService {
       Supplier<Optional<TrustedTime>> clock,
       Duration day) {
     this.member = member;
-    this.objects = objects;
     this.catalog = member.catalog();
     this.buckets = new LocalBuckets(catalog, member.view());
     this.store = objects.within(REQUEST_TIMEOUT);

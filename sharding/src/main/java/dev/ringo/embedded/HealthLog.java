@@ -23,7 +23,6 @@ final class HealthLog {
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(HealthLog.class);
 
-  private final MemberServices member;
   private final ClusterStatus status;
   private final ClusterView view;
 
@@ -31,7 +30,6 @@ final class HealthLog {
   private State logged = State.OK;
 
   private HealthLog(MemberServices member, ClusterStatus status) {
-    this.member = member;
     this.status = status;
     this.view = member.view();
   }

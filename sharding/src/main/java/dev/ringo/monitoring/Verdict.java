@@ -114,7 +114,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           lost,
           Advice.restartOrForget(health),
           count(health.missing(), "chunk has", "chunks have")
-              + " no replica on any reachable node.");
+              + " no readable replica on any reachable node.");
     } else if (!health.readOnlyNodes().isEmpty()) {
       return new Verdict(
           State.READ_ONLY,

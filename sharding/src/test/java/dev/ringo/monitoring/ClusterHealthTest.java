@@ -218,7 +218,7 @@ final class ClusterHealthTest {
     says(
         health(chunks(7, 2, 0, 0), IDLE, IDLE),
         State.SOME_UNAVAILABLE,
-        "2 chunks have no replica on any reachable node.");
+        "2 chunks have no readable replica on any reachable node.");
     says(
         health(chunks(2, 0, 2, 2), IDLE),
         State.UNAVAILABLE,

@@ -46,4 +46,10 @@ public final class FakeMetadata implements HostMetadata {
   public void subscribe(Consumer<ChunkId> host) {
     listener = host;
   }
+
+  /** No drop needs a check of the other replicas. */
+  @Override
+  public int highestReplicaCount(ChunkInfo chunk) {
+    return 0;
+  }
 }

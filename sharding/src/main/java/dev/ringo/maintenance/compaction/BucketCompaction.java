@@ -6,7 +6,6 @@ import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.clock.TrustedTime;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.ScanCursor;
@@ -55,7 +54,6 @@ final class BucketCompaction {
       ReplicaId replica, BitSet dead, ScanCursor end, long madeAt, boolean mayHurry) {}
 
   private final ReplicaActors actors;
-  private final ClusterView view;
   private final Catalog catalog;
   private final LocalReplicaInventory local;
   private final Duration normalDelay;
@@ -86,7 +84,6 @@ final class BucketCompaction {
       DomainName bucket,
       Optional<Path> file) {
     this.actors = actors;
-    this.view = actors.member().view();
     this.catalog = actors.member().catalog();
     this.local = actors.local();
     this.rule = rule;

@@ -39,7 +39,6 @@ public final class RootRecorder {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final MemberServices member;
-  private final LocalReplicaInventory local;
   private final LocalReplicaInventory replicas;
   private final Catalog catalog;
   private final ClusterView view;
@@ -66,7 +65,6 @@ public final class RootRecorder {
 
   private RootRecorder(MemberServices member, LocalReplicaInventory local, ClosedRoots roots) {
     this.member = member;
-    this.local = local;
     replicas = local;
     catalog = member.catalog();
     view = member.view();

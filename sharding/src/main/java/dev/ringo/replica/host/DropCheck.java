@@ -3,9 +3,11 @@ package dev.ringo.replica.host;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replication.Batch;
@@ -43,6 +45,7 @@ final class DropCheck {
 
   private final MemberServices member;
   private final boolean isOnDisk;
+  private final HostMetadata metadata;
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
@@ -57,10 +60,11 @@ final class DropCheck {
           new LinkedBlockingQueue<>(),
           new DefaultThreadFactory("ringo-drop-check", true));
 
-  DropCheck(MemberServices member, Map<ChunkId, PublishedReplica> published, boolean isOnDisk) {
-    this.isOnDisk = isOnDisk;
-    this.member = member;
-    this.published = published;
+  DropCheck(NodeResources node) {
+    member = node.member();
+    published = node.published();
+    metadata = node.metadata();
+    isOnDisk = node.store().onDisk();
   }
 
   /**
@@ -73,9 +77,7 @@ final class DropCheck {
 
   /** A replica that is dropped for a lower count has no replacement. */
   private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
-    return isOnDisk
-        && remaining.holders().size()
-            < member.catalog().counts(replica.info().domain()).highestOf(replica.info());
+    return isOnDisk && remaining.holders().size() < metadata.highestReplicaCount(replica.info());
   }
 
   /** There is nothing to lose if an entry is damaged here too. */

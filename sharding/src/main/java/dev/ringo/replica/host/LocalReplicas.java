@@ -86,7 +86,7 @@ final class LocalReplicas {
     this.suspect = suspect;
     onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
-    dropCheck = new DropCheck(node.member(), node.published(), node.store().onDisk());
+    dropCheck = new DropCheck(node);
     health = node.health();
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");

@@ -2,6 +2,7 @@ package dev.ringo.replica.store;
 
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
@@ -17,6 +18,9 @@ public interface HostMetadata {
    */
   Optional<ChunkState> find(ChunkId chunk);
 
+  /** Returns the highest replica count that a chunk's domain or table has had. */
+  int highestReplicaCount(ChunkInfo chunk);
+
   /** Calls a listener, which must not block, after a state was added or changed. */
   void subscribe(Consumer<ChunkId> listener);
 
@@ -26,6 +30,11 @@ public interface HostMetadata {
       public Optional<ChunkState> find(ChunkId chunk) {
         MetadataImage image = current.get();
         return image.cluster().findProcess(processUid).flatMap(any -> image.chunks().find(chunk));
+      }
+
+      @Override
+      public int highestReplicaCount(ChunkInfo chunk) {
+        return current.get().domains().policy(chunk.domain()).replicas().highestOf(chunk);
       }
 
       @Override

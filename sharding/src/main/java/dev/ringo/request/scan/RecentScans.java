@@ -22,12 +22,10 @@ public final class RecentScans {
 
   private record Snapshot(DomainName bucket, ScanCursor end) {}
 
-  private final MemberServices member;
   private final Set<Snapshot> snapshots;
   private final ScanLease lease;
 
   public RecentScans(MemberServices member) {
-    this.member = member;
     Config config = member.config().getConfig("ringo.compaction");
     Duration delay = config.getDuration("delay");
     Duration shortest = Collections.min(List.of(delay, config.getDuration("delay-when-full")));

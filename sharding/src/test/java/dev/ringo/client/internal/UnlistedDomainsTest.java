@@ -128,7 +128,7 @@ final class UnlistedDomainsTest {
           .untilAsserted(
               () ->
                   assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
-                      .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
+                      .isEqualTo("1 chunk has no readable replica on any reachable node."));
     }
   }
 }

@@ -20,6 +20,7 @@ import dev.ringo.storage.blob.SpooledBlob;
 import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -72,7 +73,8 @@ public abstract class NodesWithBlobs {
   }
 
   BlobFiles start(int number, FileAccess disk, OrphanBlobCleaner leftovers) throws IOException {
-    BlobFiles files = new BlobFiles(root.resolve("node" + number), disk, RESERVE);
+    BlobFiles files =
+        new BlobFiles(Files.createDirectories(root.resolve("node" + number)), disk, RESERVE);
     files.clearIncoming();
     hosts.put(
         node(number),
