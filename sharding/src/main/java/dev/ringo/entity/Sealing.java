@@ -102,8 +102,9 @@ final class Sealing implements Rollover.Successor {
 
   private EarlierIdempotencyKeys.Handover keys() {
     long committed = ownership.committed();
-    return new EarlierIdempotencyKeys.Handover(
-        appender.mayHaveKeys(), chunk.holders(committed), committed);
+    // An owner that took over after the seal serves without its window.
+    boolean mayHaveKeys = !chunk.deduplication().isLoaded() || appender.mayHaveKeys();
+    return new EarlierIdempotencyKeys.Handover(mayHaveKeys, chunk.holders(committed), committed);
   }
 
   /** Returns the next chunk. It has the same creation id, which makes the request idempotent. */

@@ -82,6 +82,7 @@ abstract class OwnerWithFakeReplicas {
 
   final BlockingQueue<IdentitiesRequest> identifies = new LinkedBlockingQueue<>();
   final BlockingQueue<TableReadRequest> reads = new LinkedBlockingQueue<>();
+  final BlockingQueue<OwnerMessage.ForChunk> toOtherOwners = new LinkedBlockingQueue<>();
   final BlockingQueue<Claim> claims = new LinkedBlockingQueue<>();
 
   /** The keys appended to the owner's log, and the replicas that were dropped. */
@@ -162,7 +163,7 @@ abstract class OwnerWithFakeReplicas {
     OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
     local = new LocalReplicaInventory(member);
-    OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOther -> {});
+    OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOtherOwners::add);
     owner =
         kit.spawn(
             ChunkOwner.create(

@@ -11,11 +11,13 @@ import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChunkEnd;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.storage.log.Selection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +80,19 @@ final class ReplicaChildTest extends OwnerWithFakeReplicas {
     owner.tell(
         new ChunkOwner.ChildReport(new ChildId(second.epoch(), second.replica(), 2), fenced));
     kit.createTestProbe().expectTerminated(current, AWAIT_TIMEOUT);
+  }
+
+  @Test
+  void aNewOwnerCreatesTheNextChunkIfTheOldOneFailedAfterTheSeal() throws InterruptedException {
+    end = new ChunkEnd(3, 0);
+    identifiesImmediately = false;
+    startOwner(INFO, "60 s", "60 s");
+
+    owner.tell(new ChunkOwner.Reconcile(INFO.id(), A, Epoch.NONE, false));
+
+    assertThat(toOtherOwners.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .isInstanceOfSatisfying(
+            PrepareChunk.CreateNext.class, it -> assertThat(it.keys().mayHaveKeys()).isTrue());
   }
 
   @Test
