@@ -69,7 +69,8 @@ public abstract class NodesWithBlobs {
   }
 
   BlobFiles start(int number, FileAccess disk) throws IOException {
-    return start(number, disk, new OrphanBlobCleaner(directory -> Set.of()));
+    // The host's first cleanup may run late, and must not delete the files that a test has aged.
+return start(number, disk, new OrphanBlobCleaner(directory -> { throw new IOException("this node has no entries"); }));
   }
 
   BlobFiles start(int number, FileAccess disk, OrphanBlobCleaner leftovers) throws IOException {
