@@ -15,10 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param earlierKeys idempotency keys of sealed chunks, for the owners of the next ones
  */
 record NodeLimits(
-    AtomicLong uncommitted,
-    Permits moves,
-    AtomicLong keys,
-    EarlierIdempotencyKeys earlierKeys) {
+    AtomicLong uncommitted, Permits moves, AtomicLong keys, EarlierIdempotencyKeys earlierKeys) {
 
   /** A replica that cannot catch up blocks the moves of other chunks only for this long. */
   private static final Duration MOVE_STALL_TIMEOUT = Duration.ofSeconds(10);

@@ -2,12 +2,12 @@ package dev.ringo.node.bulk;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ringo.model.Codec;
-import dev.ringo.model.CodecException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +69,13 @@ public abstract class NodesWithBlobs {
 
   BlobFiles start(int number, FileAccess disk) throws IOException {
     // The host's first cleanup may run late, and must not delete the files that a test has aged.
-return start(number, disk, new OrphanBlobCleaner(directory -> { throw new IOException("this node has no entries"); }));
+    return start(
+        number,
+        disk,
+        new OrphanBlobCleaner(
+            directory -> {
+              throw new IOException("this node has no entries");
+            }));
   }
 
   BlobFiles start(int number, FileAccess disk, OrphanBlobCleaner leftovers) throws IOException {
