@@ -49,6 +49,7 @@ public final class TableFileCheck {
       return FileCheck.part(system, id, 0, Integer.MAX_VALUE).damaged().isEmpty()
           && FileSnapshots.check(system, id).damaged().isEmpty();
     } catch (IOException e) {
+      system.log().warn("Could not check the files of {}: {}", id, e.toString());
       return false;
     }
   }
