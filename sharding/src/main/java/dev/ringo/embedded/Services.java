@@ -106,6 +106,7 @@ public final class Services implements Extension {
 
   private Services(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
+    RemotingShutdownTimeout.install(system);
     member = startMember(system);
     Catalog catalog = member.catalog();
     local = new LocalReplicaInventory(member);

@@ -107,7 +107,6 @@ final class NodeRun {
     this.processState = processState;
     this.system = system;
     this.waiting = new StartWaits(system, this::hasDiskFailed, options, TERMINATION_TIMEOUT);
-    RemotingShutdownTimeout.install(system);
   }
 
   /** Runs the node until it stops, and returns the exit code. */

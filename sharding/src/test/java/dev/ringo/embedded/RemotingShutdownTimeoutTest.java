@@ -1,4 +1,4 @@
-package dev.ringo.node.server;
+package dev.ringo.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,7 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.RingoClient;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ final class RemotingShutdownTimeoutTest {
   void anActorSystemStopsAlthoughAStreamOfItsRemotingStaysOpen() throws Exception {
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "ringo", ConfigFactory.parseString(CONFIG));
-    RemotingShutdownTimeout.install(system);
+    RingoClient.get(system);
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
     ArteryTransport remoting =
         (ArteryTransport) ((RemoteActorRefProvider) classic.provider()).transport();
