@@ -274,7 +274,8 @@ public interface RingoClient {
 
   /**
    * Makes this node hand over its replicas, leave the cluster, and terminate its actor system. The
-   * node keeps running for as long as the hand-over takes.
+   * node keeps running for as long as the hand-over takes, and stays in the cluster if that makes
+   * no progress for {@code ringo.leave.stall-timeout}.
    */
   void leave();
 

@@ -86,17 +86,6 @@ public record Membership(
     return contains(store) && reachable.contains(store.node());
   }
 
-  /** Returns the stores whose process has not changed since an earlier membership. */
-  public List<Long> storesNotRestartedSince(Membership before) {
-    return stores.keySet().stream()
-        .filter(
-            node ->
-                !before.addresses.containsKey(node)
-                    || before.addresses.get(node).equals(addresses.get(node)))
-        .map(stores::get)
-        .toList();
-  }
-
   /** Returns the roles of a node without a disk, which has a new store at each start. */
   public static Set<String> roles(NodeId id, String host) {
     return roles(id, ThreadLocalRandom.current().nextLong(), host);
@@ -156,7 +145,7 @@ public record Membership(
    * Returns the membership for a state of the cluster.
    *
    * @param image the registered stores
-   * @param leaving the stores that are about to leave
+   * @param leaving the uids of the processes that are about to leave
    * @param ring computes the ring from its members
    */
   public static Membership of(
@@ -182,7 +171,8 @@ public record Membership(
         continue;
       }
       long store = storeOf(member.getRoles()).orElse(0L);
-      boolean hasUnregistered = leaving.contains(store) && image.find(node.get()).isEmpty();
+      boolean isLeaving = leaving.contains(Members.uidOf(member));
+      boolean hasUnregistered = isLeaving && image.find(node.get()).isEmpty();
       if (image.findProcess(Members.uidOf(member)).filter(it -> !it.isRetired()).isEmpty()
           && !hasUnregistered) {
         continue;
@@ -191,7 +181,7 @@ public record Membership(
       stores.put(node.get(), store);
       String host = hostOf(member.getRoles()).orElse("");
       hosts.put(node.get(), host);
-      if (member.status().equals(MemberStatus.up()) && !leaving.contains(store)) {
+      if (member.status().equals(MemberStatus.up()) && !isLeaving) {
         onRing.put(node.get(), member);
       }
       if (isJoining(member)) {

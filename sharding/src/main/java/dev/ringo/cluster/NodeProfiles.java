@@ -12,10 +12,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The profiles of the storage nodes. Zone and capacity are cluster roles. Whether a node is
- * weighted or full is not known before it joins, so it announces that to all members. Thread-safe.
+ * weighted, full or leaving is not known before it joins, so it announces that to all members.
+ * Thread-safe.
  */
 public final class NodeProfiles {
 
@@ -32,7 +35,7 @@ public final class NodeProfiles {
   private static final Duration MAX_REPEAT_INTERVAL = Duration.ofSeconds(10);
 
   /** The state of the process with an Akka uid. */
-  public record Announcement(long uid, boolean isWeighted, boolean isFull)
+  public record Announcement(long uid, boolean isWeighted, boolean isFull, boolean isLeaving)
       implements ControlMessage {}
 
   private final Map<Long, Announcement> announced = new HashMap<>();
@@ -92,7 +95,20 @@ public final class NodeProfiles {
   }
 
   private Announcement stateOf(long process) {
-    return announced.getOrDefault(process, new Announcement(process, false, false));
+    return announced.getOrDefault(process, new Announcement(process, false, false, false));
+  }
+
+  /** Returns the uids of the processes that must receive no new replicas, and hand theirs over. */
+  public synchronized Set<Long> leaving() {
+    return announced.values().stream()
+        .filter(Announcement::isLeaving)
+        .map(Announcement::uid)
+        .collect(Collectors.toSet());
+  }
+
+  /** Changes this node's state, and returns whether that is news. */
+  public synchronized boolean change(UnaryOperator<Announcement> change) {
+    return record(change.apply(stateOf(uid)));
   }
 
   /** Returns whether the announcement is news. */

@@ -20,16 +20,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decommissions a node: it announces that it is leaving, serves until other nodes have its
  * replicas, and only then leaves the cluster. A requested {@link #leave} stops the node only when
- * that is complete. Any other shutdown cannot be refused, so its hand-over has a timeout.
+ * that is complete, and is abandoned if it stalls. Any other shutdown cannot be refused, so its
+ * hand-over has a timeout.
  */
 public final class HandOver {
 
@@ -51,17 +52,17 @@ public final class HandOver {
   private final ClusterView view;
   private final LocalReplicaInventory local;
   private final Duration timeout;
+  private final Duration stallTimeout;
 
   /** Whether a client has polled the progress, and may be waiting for completion. */
   private volatile boolean isWatched;
-
-  private final AtomicBoolean isRequested = new AtomicBoolean();
 
   public HandOver(MemberServices member, LocalReplicaInventory local) {
     this.member = member;
     this.view = member.view();
     this.local = local;
     this.timeout = member.config().getDuration("ringo.leave.timeout");
+    this.stallTimeout = member.config().getDuration("ringo.leave.stall-timeout");
   }
 
   /**
@@ -72,7 +73,7 @@ public final class HandOver {
   public void install() {
     Config config = member.config();
     String phase = "akka.coordinated-shutdown.phases." + PHASE + ".timeout";
-    Duration timeout = config.getDuration("ringo.leave.timeout");
+
     if (config.getDuration(phase).compareTo(timeout) <= 0) {
       throw new ConfigException.BadValue(
           config.getValue(phase).origin(),
@@ -85,24 +86,38 @@ public final class HandOver {
   /**
    * Moves all replicas to other nodes, and then shuts the actor system down. Returns at once. If no
    * node is left to take them, a node on disk stops, and one in memory waits for a node to join.
+   * The node returns to the ring if it hands nothing over for {@code ringo.leave.stall-timeout}.
    */
-  public void leave() {
-    if (isRequested.compareAndSet(false, true)) {
+  public synchronized void leave() {
+    if (!member.announcements().isLeaving()) {
       member.announcements().leave();
       BackgroundTask.start("ringo-leave", this::stopWhenHandedOver);
     }
   }
 
   private void stopWhenHandedOver() {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(member.system());
-    awaitHandOver(
-        () ->
-            shutdown.getShutdownReason().isPresent()
-                || member.system().whenTerminated().isCompleted()
-                || (isLastNode() && !view.isInMemory()));
-    if (!member.system().whenTerminated().isCompleted()) {
-      shutdown.runAll(CoordinatedShutdown.clusterLeavingReason());
+    BooleanSupplier mustStop = () -> isStopping() || (isLastNode() && !view.isInMemory());
+    if (!awaitHandOver(stalled -> mustStop.getAsBoolean() || stalled.compareTo(stallTimeout) > 0)
+        && !mustStop.getAsBoolean()) {
+      abandon();
+    } else if (!isStopping()) {
+      CoordinatedShutdown.get(member.system()).runAll(CoordinatedShutdown.clusterLeavingReason());
     }
+  }
+
+  private synchronized void abandon() {
+    if (!isStopping()) {
+      LOG.warn(
+          "This node stays in the cluster: it has handed over nothing for {} s (ringo.leave.stall-timeout), and was waiting for {}",
+          stallTimeout.toSeconds(),
+          waitingFor());
+      member.announcements().stay();
+    }
+  }
+
+  private boolean isStopping() {
+    return member.system().whenTerminated().isCompleted()
+        || CoordinatedShutdown.get(member.system()).getShutdownReason().isPresent();
   }
 
   private boolean isLastNode() {
@@ -111,20 +126,31 @@ public final class HandOver {
 
   /**
    * Waits until other nodes have all replicas and unregisters this store, unless it must give up.
+   *
+   * @param mustGiveUp gets the time without progress, as of the last report
+   * @return whether the hand-over is complete
    */
-  private void awaitHandOver(BooleanSupplier mustGiveUp) {
+  private boolean awaitHandOver(Predicate<Duration> mustGiveUp) {
     long reported = System.nanoTime();
+    long progressed = reported;
+    int fewest = chunks().size();
     while (hasChunks()) {
-      if (mustGiveUp.getAsBoolean()) {
-        return;
+      if (mustGiveUp.test(Duration.ofNanos(reported - progressed))) {
+        return false;
       }
       if (System.nanoTime() - reported > REPORT_INTERVAL.toNanos()) {
         reported = System.nanoTime();
-        LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
+        int remaining = chunks().size();
+        if (remaining < fewest) {
+          fewest = remaining;
+          progressed = reported;
+        }
+        LOG.info("Leaving: {} chunks are to be handed over: {}", remaining, waitingFor());
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     unregister();
+    return true;
   }
 
   /** Hands the vote over too. If that fails, the others report this node as missing. */
@@ -139,7 +165,7 @@ public final class HandOver {
     }
   }
 
-  private CompletionStage<Done> begin() {
+  private synchronized CompletionStage<Done> begin() {
     // The others have continued without a downed node, and take over nothing from it.
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
     boolean willRejoin =
@@ -165,7 +191,7 @@ public final class HandOver {
   /** Waits until other nodes have all replicas, or the timeout expires. */
   private Done handOver() {
     long started = System.nanoTime();
-    awaitHandOver(() -> isLastNode() || System.nanoTime() - started > timeout.toNanos());
+    awaitHandOver(stalled -> isLastNode() || System.nanoTime() - started > timeout.toNanos());
     if (hasChunks() && !isLastNode()) {
       LOG.warn(
           "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",

@@ -115,7 +115,7 @@ final class RingAllocationTest {
     assertThat(firstMovesFrom(moved)).hasSize(MAX_MOVES).doesNotContainAnyElementsOf(moves);
   }
 
-  /** Runs last, because a node cannot stop leaving. */
+  /** Runs last, because it changes the ring. */
   @Test
   @Order(Integer.MAX_VALUE)
   void shardsOfALeavingNodeMoveInLargerBatches() throws Exception {

@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Members;
-import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.metadata.host.MetadataLog;
@@ -18,9 +17,6 @@ import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.ring.NodeProfile;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What nodes tell all members about themselves: that they are leaving, are full or have a broken
@@ -30,16 +26,8 @@ public final class Announcements {
   private static final String NAME = "ringo-announcements";
   private static final Duration RETIRE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Announces that a store is leaving and must receive no new replicas. */
-  record Leaving(long store) implements ControlMessage {}
-
   /** Asks the members to retire the store of a process, whose own log may have failed too. */
   record DiskFailed(long uid, DiskFailure failure) implements ControlMessage {}
-
-  /** The stores that are about to leave. */
-  private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean isSelfLeaving;
 
   private volatile Runnable listener = () -> {};
   private final Cluster cluster;
@@ -55,7 +43,6 @@ public final class Announcements {
     PermanentActor.start(
         system,
         Behaviors.receive(Object.class)
-            .onMessage(Leaving.class, it -> notifyIf(leaving.add(it.store())))
             .onMessage(NodeProfiles.Announcement.class, it -> notifyIf(profiles.record(it)))
             .onMessage(DiskFailed.class, this::onDiskFailed)
             .build(),
@@ -80,25 +67,16 @@ public final class Announcements {
     listener = newListener;
   }
 
-  Set<Long> leavingStores() {
-    return Set.copyOf(leaving);
-  }
-
-  /** Repeats this node's announcements, and forgets those of stores that have left or restarted. */
-  void repeat(List<Long> runningStores) {
-    leaving.retainAll(runningStores);
-    if (isSelfLeaving) {
-      announceLeaving();
-    }
+  /** Repeats this node's announcement, and forgets those of processes that have stopped. */
+  void repeat() {
     profiles.update(Members.uids(cluster)).ifPresent(this::tellOthers);
   }
 
   /** Sets the parts of this node's {@link NodeProfile} that are not cluster roles. */
   public void announce(boolean isWeighted, boolean isFull) {
-    long uid = cluster.selfMember().uniqueAddress().longUid();
-    if (profiles.record(new NodeProfiles.Announcement(uid, isWeighted, isFull))) {
-      listener.run();
-    }
+    notifyIf(
+        profiles.change(
+            own -> new NodeProfiles.Announcement(own.uid(), isWeighted, isFull, own.isLeaving())));
   }
 
   public NodeProfiles profiles() {
@@ -107,18 +85,24 @@ public final class Announcements {
 
   /** Moves all replicas and owners away from this node. */
   public void leave() {
-    isSelfLeaving = true;
-    listener.run();
+    setLeaving(true);
+  }
+
+  /** Returns this node to the ring after {@link #leave}. */
+  public void stay() {
+    setLeaving(false);
+  }
+
+  private void setLeaving(boolean isLeaving) {
+    notifyIf(
+        profiles.change(
+            own ->
+                new NodeProfiles.Announcement(
+                    own.uid(), own.isWeighted(), own.isFull(), isLeaving)));
   }
 
   public boolean isLeaving() {
-    return isSelfLeaving;
-  }
-
-  /** Announces that this node is leaving. Repeated for members that join meanwhile. */
-  private void announceLeaving() {
-    Membership.storeOf(cluster.selfMember().getRoles())
-        .ifPresent(store -> tellAll(new Leaving(store)));
+    return profiles.leaving().contains(Members.uidOf(cluster.selfMember()));
   }
 
   void retire(DiskFailure failure) {

@@ -86,7 +86,7 @@ public final class ClusterView {
         Membership.of(
             cluster.state(),
             image(),
-            announcements.leavingStores(),
+            announcements.profiles().leaving(),
             nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
 
     this.exits = exits;
@@ -131,12 +131,11 @@ public final class ClusterView {
         Membership.of(
             cluster.state(),
             metadata.snapshot().cluster(),
-            announcements.leavingStores(),
+            announcements.profiles().leaving(),
             this::ringOf);
     if (!membership.addresses().values().containsAll(now.addresses().values())) {
       joinedNanos = System.nanoTime();
     }
-    List<Long> sameProcesses = now.storesNotRestartedSince(membership);
 
     membership = now;
     gateways = findGateways();
@@ -146,7 +145,7 @@ public final class ClusterView {
     if (!cluster.isTerminated()) {
       missing.update(now, gateways.keySet(), metadata);
     }
-    announcements.repeat(sameProcesses);
+    announcements.repeat();
     subscribers.forEach(Runnable::run);
   }
 

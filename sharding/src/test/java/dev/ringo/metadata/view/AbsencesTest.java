@@ -21,15 +21,14 @@ final class AbsencesTest {
   private final Absences absences = new Absences();
 
   private void see(Set<NodeId> members, Set<NodeId> reachable) {
-    absences.update(membership(members, reachable, AbsencesTest::addressOf), member -> false);
+    absences.update(membership(members, reachable), member -> false);
   }
 
-  private static Membership membership(
-      Set<NodeId> members, Set<NodeId> reachable, Function<NodeId, UniqueAddress> process) {
+  private static Membership membership(Set<NodeId> members, Set<NodeId> reachable) {
     Map<NodeId, String> hosts = mapOf(members, member -> "host");
     return new Membership(
         Ring.of(hosts, 1),
-        mapOf(members, process),
+        mapOf(members, AbsencesTest::addressOf),
         hosts,
         mapOf(members, member -> (long) member.hashCode()),
         Set.of(),
@@ -53,18 +52,5 @@ final class AbsencesTest {
     assertThat(absences.of(B, B.hashCode())).isPositive();
     see(Set.of(A, B), Set.of(A, B));
     assertThat(absences.of(B, B.hashCode())).isZero();
-  }
-
-  /** A store that announced it was leaving, crashed and restarted is no longer leaving. */
-  @Test
-  void aStoreWithAnotherProcessCountsAsRestarted() {
-    Set<NodeId> both = Set.of(A, B);
-    Membership before = membership(both, both, AbsencesTest::addressOf);
-    Membership now =
-        membership(
-            both,
-            both,
-            node -> new UniqueAddress(addressOf(node).address(), node.equals(A) ? 1L : 2L));
-    assertThat(now.storesNotRestartedSince(before)).containsExactly((long) A.hashCode());
   }
 }

@@ -222,22 +222,18 @@ public final class ClusterCommands {
   static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
       throws InterruptedException {
     gateway.requireOne();
-    long replicas = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave"), json);
+    LeaveReply last = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave"), json);
     long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
     String lastError = "";
-    while (System.nanoTime() - deadline < 0) {
+    while (last.leaving() && System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL_INTERVAL.toMillis());
       Request status = gateway.get(LEAVE);
       try {
-        long before = replicas;
-        replicas = reportLeaving(status, json);
-        if (replicas < before) {
-          deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
-        }
-        lastError = "";
+        last = reportLeaving(status, json);
+        deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
       } catch (CommandFailure failure) {
         if (status.isRefused()) {
-          reportLeft(replicas, json);
+          reportLeft(last.replicas(), json);
           return;
         }
         // The node may still have replicas to hand over.
@@ -245,10 +241,12 @@ public final class ClusterCommands {
       }
     }
     throw CommandFailure.failed(
-        "the node is still leaving, but has handed over nothing for "
-            + LEAVE_TIMEOUT.toMinutes()
-            + " minutes (see 'ringo status')"
-            + lastError);
+        last.leaving()
+            ? "the node may still be leaving, but has not answered for "
+                + LEAVE_TIMEOUT.toMinutes()
+                + " minutes (see 'ringo status')"
+                + lastError
+            : "the node stays in the cluster, because its handover has stalled (see 'ringo status')");
   }
 
   /** A node that has handed over all replicas says so before it closes its gateway. */
@@ -262,15 +260,17 @@ public final class ClusterCommands {
     json.report("left: the gateway is closed", Json.object("left", true));
   }
 
-  /** Prints the progress, and returns the number of replicas that the node still has. */
-  private static long reportLeaving(Request request, JsonOption json) {
+  /** Prints the progress, if the node is still leaving. */
+  private static LeaveReply reportLeaving(Request request, JsonOption json) {
     LeaveReply status = request.as(LeaveReply.class);
     long replicas = status.replicas();
     List<String> waitsFor = status.waitingFor();
-    json.report(
-        "leaving: " + replicas + " replicas to be handed over " + waitsFor,
-        Json.object("left", false, "replicas", replicas, "waiting_for", waitsFor));
-    return replicas;
+    if (status.leaving()) {
+      json.report(
+          "leaving: " + replicas + " replicas to be handed over " + waitsFor,
+          Json.object("left", false, "replicas", replicas, "waiting_for", waitsFor));
+    }
+    return status;
   }
 
   @Command(

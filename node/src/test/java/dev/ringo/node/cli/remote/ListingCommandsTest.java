@@ -65,6 +65,16 @@ final class ListingCommandsTest {
   }
 
   @Test
+  void leaveFailsWhenTheNodeGivesUp() {
+    String form = "{\"leaving\":%b,\"replicas\":1,\"waiting_for\":[]}";
+    gateway.on("POST /mon/ring/leave", 202, form.formatted(true));
+    gateway.on("GET /mon/ring/leave", 200, form.formatted(false));
+    CommandRun leave = run("leave");
+    assertThat(leave.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(leave.err()).contains("the node stays in the cluster");
+  }
+
+  @Test
   void aNodeThatEndsWithReplicasHasNotLeftGracefully() {
     CommandRun leave = leave(1);
     assertThat(leave.code()).isEqualTo(ExitCode.FAILED);
