@@ -1,6 +1,12 @@
 package dev.ringo.entity;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.PoisonPill;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -15,9 +21,13 @@ import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.ForChunk;
 import dev.ringo.replica.read.OwnerMessage.Request;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Entry point to the sharded owners of the cluster. A node that stores replicas also runs owners;
@@ -59,6 +69,24 @@ public final class Owners {
                     OwnerSettings.MAX_CONCURRENT_REBALANCES));
     region = ClusterSharding.get(member.system()).init(entity);
     transport = member.transport();
+    CoordinatedShutdown.get(member.system())
+        .addTask(
+            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+            "stop-last-region",
+            this::stopRegionIfLast);
+  }
+
+  /**
+   * A region would wait until the phase times out for another one to take its buffered messages.
+   */
+  private CompletionStage<Done> stopRegionIfLast() {
+    Set<NodeId> successors = new HashSet<>(view.membership().ring().nodes());
+    successors.retainAll(view.membership().reachable());
+    view.ownNode().ifPresent(successors::remove);
+    if (successors.isEmpty()) {
+      Adapter.toClassic(region).tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+    }
+    return completedFuture(Done.done());
   }
 
   /**
