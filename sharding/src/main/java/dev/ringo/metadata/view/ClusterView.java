@@ -143,7 +143,7 @@ public final class ClusterView {
 
     // A node that is shutting down no longer sees any members.
     if (!cluster.isTerminated()) {
-      missing.update(now, gateways.keySet(), metadata);
+      missing.update(now, gateways.keySet(), metadata, System.nanoTime());
     }
     announcements.repeat();
     subscribers.forEach(Runnable::run);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,13 @@ final class MissingNodes {
   /** How long Akka's gossip may lag behind the registration of a new store. */
   private static final Duration GOSSIP_DELAY = Duration.ofSeconds(5);
 
+  /** How long the image may still have a node that has left, as when that was the log's leader. */
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(3);
+
   private final Optional<StoreId> self;
+
+  /** The names of the nodes that were logged as missing, and still are. */
+  private final Set<String> logged = new HashSet<>();
 
   /**
    * The new stores that were never seen as members, with the time of their registration in
@@ -46,9 +53,9 @@ final class MissingNodes {
     this.self = self;
   }
 
-  void update(Membership membership, Set<NodeId> gateways, LogState log) {
+  void update(Membership membership, Set<NodeId> gateways, LogState log, long now) {
     ClusterImage image = log.snapshot().cluster();
-    long now = System.nanoTime();
+
     image.stores().stream()
         .map(StoreRegistration::store)
         .filter(it -> !lastImage.stores().isEmpty() && lastImage.find(it.node()).isEmpty())
@@ -66,19 +73,24 @@ final class MissingNodes {
         .map(it -> it.name().toString())
         .forEach(name -> missing.put(name, before.getOrDefault(name, now)));
     missingSince = missing;
-    missing.keySet().stream()
-        .filter(name -> !before.containsKey(name))
-        .forEach(name -> LOG.warn("{} is missing", name));
+    missing.forEach(
+        (name, since) -> {
+          if (now - since >= WARNING_DELAY.toNanos() && logged.add(name)) {
+            LOG.warn("{} is missing", name);
+          }
+        });
     before.keySet().stream()
         .filter(name -> !missing.containsKey(name))
-        .forEach(
-            name ->
-                LOG.info(
-                    image.forgottenStores().stream()
-                            .anyMatch(it -> it.name().toString().equals(name))
-                        ? "{} was forgotten"
-                        : "{} is no longer missing",
-                    name));
+        .forEach(name -> logNoLongerMissing(name, image));
+  }
+
+  private void logNoLongerMissing(String name, ClusterImage image) {
+    boolean wasLogged = logged.remove(name);
+    if (image.forgottenStores().stream().anyMatch(it -> it.name().toString().equals(name))) {
+      LOG.info("{} was forgotten", name);
+    } else if (wasLogged) {
+      LOG.info("{} is no longer missing", name);
+    }
   }
 
   /** A node that was missing stays so until its replicas can be read. */
