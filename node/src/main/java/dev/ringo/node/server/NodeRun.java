@@ -1,7 +1,6 @@
 package dev.ringo.node.server;
 
 import akka.Done;
-import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -95,6 +94,7 @@ final class NodeRun {
   private final ProcessState processState;
   private final ActorSystem<Void> system;
   private final StartWaits waiting;
+  private final SeedNodes seeds;
 
   /** Null until the store has started. */
   private Services services;
@@ -106,6 +106,7 @@ final class NodeRun {
     this.options = options;
     this.processState = processState;
     this.system = system;
+    this.seeds = new SeedNodes(system.address(), options.join());
     this.waiting = new StartWaits(system, this::hasDiskFailed, options, TERMINATION_TIMEOUT);
   }
 
@@ -350,21 +351,20 @@ final class NodeRun {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
     MetadataLog log = services.member().log();
-    List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
-    log.addSeeds(seeds);
+    log.addSeeds(seeds.addresses());
     warnIfMoved();
     if (!options.joinsOthers()
         && processState.encryption.filter(TlsBootstrap::hasNewAuthority).isEmpty()) {
-      awaitDiscovery(log, cluster);
+      awaitDiscovery(log);
     }
 
     if (log.isNew() && !options.joinsOthers()) {
       if (options.join().isEmpty()) {
         LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
       }
-      cluster.joinSeedNodes(seeds);
+      cluster.joinSeedNodes(seeds.addresses());
     } else if (log.isNew()) {
-      joinOthers(log, cluster, seeds, up);
+      joinOthers(log, cluster, up);
     }
     awaitReady(log, up);
     metadataDirectory().ifPresent(directory -> LastAddress.in(directory).write(options.address()));
@@ -376,8 +376,7 @@ final class NodeRun {
    * no port was open for {@code ringo.node.join-timeout}, or if no node accepted the join within
    * the start timeout.
    */
-  private void joinOthers(
-      MetadataLog log, Cluster cluster, List<Address> seeds, CompletableFuture<Done> up) {
+  private void joinOthers(MetadataLog log, Cluster cluster, CompletableFuture<Done> up) {
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
     Duration backoff = MIN_JOIN_BACKOFF;
@@ -388,7 +387,8 @@ final class NodeRun {
         throw waiting.joinTimedOut(limitIfOpen);
       } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
         lastOpen = System.nanoTime();
-        cluster.joinSeedNodes(seeds);
+        addAliases(log);
+        cluster.joinSeedNodes(seeds.addresses());
         waiting.awaitAtMost(backoff, up);
         backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_JOIN_BACKOFF));
       } else if (System.nanoTime() - lastOpen > limit.toNanos()) {
@@ -403,20 +403,18 @@ final class NodeRun {
    * Keeps a first seed that has lost its state from starting a second cluster: a majority of the
    * seeds, and all running ones, must have no log either.
    */
-  private void awaitDiscovery(MetadataLog log, Cluster cluster) {
+  private void awaitDiscovery(MetadataLog log) {
     List<Endpoint> silent = new ArrayList<>(options.join());
     silent.removeIf(seed -> SeedNodes.isSame(seed, options.cluster()));
-    int seeds = silent.size() + 1;
-    if (log.isNew() && seeds > 1) {
+    int count = silent.size() + 1;
+    if (log.isNew() && count > 1) {
       LOG.info("Asking {} whether a cluster exists. A majority of --join must be running", silent);
     }
     while (log.isNew()
-        && (2 * silent.size() >= seeds || silent.stream().anyMatch(Endpoint::isListening))) {
+        && (2 * silent.size() >= count || silent.stream().anyMatch(Endpoint::isListening))) {
       waiting.pause("waiting for a majority of the nodes of --join", POLL_INTERVAL);
-      silent.removeIf(
-          seed ->
-              SeedNodes.of(cluster.selfAddress(), List.of(seed)).stream()
-                  .anyMatch(log::isKnownToHaveNoLog));
+      addAliases(log);
+      silent.removeIf(seed -> seeds.namesOf(seed).stream().anyMatch(log::isKnownToHaveNoLog));
     }
   }
 
@@ -428,8 +426,15 @@ final class NodeRun {
       if (log.isInMinority()) {
         waiting.within(setting("start-timeout"));
         serveInMinority(log);
+        addAliases(log);
       }
       waiting.pause(up.isDone() ? "waiting for its shards" : "joining", POLL_INTERVAL);
+    }
+  }
+
+  private void addAliases(MetadataLog log) {
+    if (seeds.addAliases(log::hasHeardFrom, Endpoint::isListening, System.nanoTime())) {
+      log.addSeeds(seeds.addresses());
     }
   }
 

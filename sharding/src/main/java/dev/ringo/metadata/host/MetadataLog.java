@@ -279,6 +279,16 @@ public final class MetadataLog implements Extension {
     return state.peersWithoutLog().contains(Members.hostPort(node));
   }
 
+  /** Whether the node at an address has answered recently. With a leader, this member asks few. */
+  public boolean hasHeardFrom(Address node) {
+    return isKnownToHaveNoLog(node)
+        || image().cluster().stores().stream()
+            .anyMatch(
+                it ->
+                    it.location().address().equals(Members.hostPort(node))
+                        && state.heardStores().contains(it.store()));
+  }
+
   /** Unregisters this store and hands its vote over. Repeat it until it completes with true. */
   public CompletionStage<Boolean> leave() {
     return call(
