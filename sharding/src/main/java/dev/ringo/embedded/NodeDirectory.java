@@ -39,11 +39,11 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
 
   /**
    * Creates the directory of a new node, accessible only to its user and group. Fails if it exists
-   * already.
+   * already, or if its disk is in {@code /etc/fstab} but not mounted.
    */
   public static NodeDirectory create(Path parent, NodeId node) throws IOException {
     Path path = parent.resolve(node.toString());
-    Files.createDirectories(parent);
+    MountTables.SYSTEM.requireMountsFor(Files.createDirectories(parent));
     try {
       Files.createDirectory(
           path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));

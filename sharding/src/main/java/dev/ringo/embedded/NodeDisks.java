@@ -109,7 +109,12 @@ public final class NodeDisks {
       return retired(fault.get().kind());
     }
     if (last.isEmpty() && Files.notExists(data) && !NodeDirectory.isNamedByNode(data)) {
-      Files.createDirectories(data);
+      Path parent = data.toAbsolutePath().getParent();
+      if (Files.notExists(parent)) {
+        throw new IOException(
+            parent + " does not exist: mount its disk, or create it for a new node");
+      }
+      Disk.ensureDirectory(data);
     }
     Optional<Path> found = NodeDirectory.find(data);
     NodeDirectory opened =

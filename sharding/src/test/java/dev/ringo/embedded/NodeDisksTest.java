@@ -97,4 +97,29 @@ final class NodeDisksTest {
     Files.createDirectory(data.resolve(LogFiles.DIRECTORY));
     assertThatThrownBy(() -> open(data)).hasMessageContaining("has its own metadata log");
   }
+
+  @Test
+  void aNodeIsNotCreatedBelowAMissingDirectory() throws IOException {
+    assertThatThrownBy(() -> open(root.resolve("disk/data")))
+        .hasMessageContaining("mount its disk");
+    assertThat(root).isEmptyDirectory();
+    assertThat(open(root.resolve("data")).path()).isDirectory();
+  }
+
+  @Test
+  void aDiskInFstabMustBeMounted() throws IOException {
+    Path data = Files.createDirectories(root.resolve("a disk/data"));
+    String entry = "/dev/b " + root.toRealPath() + "/a\\040disk ext4 nofail\n";
+    MountTables tables =
+        new MountTables(
+            Files.writeString(
+                root.resolve("fstab"), "/dev/a / ext4 rw\n\n#old " + root + " xfs\n" + entry),
+            Files.createFile(root.resolve("mounts")));
+
+    tables.requireMountsFor(root);
+    assertThatThrownBy(() -> tables.requireMountsFor(data))
+        .hasMessageContaining("nothing is mounted at");
+    Files.writeString(tables.mounted(), entry);
+    tables.requireMountsFor(data);
+  }
 }

@@ -41,9 +41,16 @@ public record NodeOptions(
   /**
    * Whether the node may form a new cluster: it is the first seed, knows no other nodes, and no
    * other seed is running.
+   *
+   * @param isFirstStart whether that is certain. If not, other seeds may be the stopped nodes of
+   *     its cluster
    */
-  boolean mayFormCluster(boolean hasOtherNodes, Predicate<Endpoint> isRunning) {
-    return !joinsOthers() && !hasOtherNodes && join.stream().noneMatch(isRunning);
+  boolean mayFormCluster(
+      boolean hasOtherNodes, boolean isFirstStart, Predicate<Endpoint> isRunning) {
+    return !joinsOthers()
+        && !hasOtherNodes
+        && (isFirstStart || join.size() <= 1)
+        && join.stream().noneMatch(isRunning);
   }
 
   Endpoint cluster() {

@@ -124,7 +124,10 @@ final class NodeRun {
         disks.map(it -> new DiskRecovery(it, config.getDuration("ringo.node.disk-probation")));
     checkGateway(config, options);
     Ports.requireFree(options.address().host(), options.address().ports());
-    boolean mayFormCluster = options.mayFormCluster(hasOtherNodes(options), Endpoint::isListening);
+    // A service that has lost its directory does not get here.
+    boolean mayFormCluster =
+        options.mayFormCluster(
+            hasOtherNodes(options), UsedDirectory.ofService().isPresent(), Endpoint::isListening);
     processState.encryption =
         TlsBootstrap.prepare(config, options.address(), mayFormCluster, invitation);
     GracefulShutdown stop = GracefulShutdown.install(config.getDuration("ringo.node.stop-timeout"));

@@ -122,7 +122,8 @@ public final class TlsBootstrap {
           ("%s has no certificates, which this node needs to join others. 'ringo invite' on"
                   + " one of them prints an invitation for --invitation. If they have no certificates"
                   + " either, add --insecure. To enable encryption, stop all nodes, and give each the"
-                  + " same ca.crt and ca.key")
+                  + " same ca.crt and ca.key. If its disk is not mounted, mount it. To form a new"
+                  + " cluster, start its first node once with only its own address in --join")
               .formatted(directory));
     }
     return OwnCertificates.newAuthority();

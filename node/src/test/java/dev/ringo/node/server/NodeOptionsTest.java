@@ -21,14 +21,21 @@ final class NodeOptionsTest {
   /** Its disk may be a new one. It would make certificates that the others refuse. */
   @Test
   void theFirstSeedDoesNotFormASecondCluster() {
-    assertThat(joining(SELF, OTHER).mayFormCluster(false, node -> false)).isTrue();
-    assertThat(joining(SELF, OTHER).mayFormCluster(false, OTHER::equals)).isFalse();
+    assertThat(joining(SELF, OTHER).mayFormCluster(false, true, node -> false)).isTrue();
+    assertThat(joining(SELF, OTHER).mayFormCluster(false, true, OTHER::equals)).isFalse();
   }
 
   @Test
   void aFormerMemberOrJoiningNodeDoesNotFormACluster() {
-    assertThat(joining().mayFormCluster(false, node -> false)).isTrue();
-    assertThat(joining().mayFormCluster(true, node -> false)).isFalse();
-    assertThat(joining(OTHER, SELF).mayFormCluster(false, node -> false)).isFalse();
+    assertThat(joining().mayFormCluster(false, true, node -> false)).isTrue();
+    assertThat(joining().mayFormCluster(true, true, node -> false)).isFalse();
+    assertThat(joining(OTHER, SELF).mayFormCluster(false, true, node -> false)).isFalse();
+  }
+
+  @Test
+  void aNodeThatMayHaveLostItsDiskFormsAClusterOnlyIfItNamesNoOthers() {
+    assertThat(joining(SELF, OTHER).mayFormCluster(false, false, node -> false)).isFalse();
+    assertThat(joining(SELF).mayFormCluster(false, false, node -> false)).isTrue();
+    assertThat(joining().mayFormCluster(false, false, node -> false)).isTrue();
   }
 }

@@ -75,10 +75,15 @@ final class ClusterLogHost implements LogHost {
                         it,
                         config.getString("ringo.journal.fsync").equalsIgnoreCase("always"),
                         system.dispatchers().lookup(DispatcherSelector.blocking())));
-    addSeeds(
-        config.getStringList("akka.cluster.seed-nodes").stream()
-            .map(AddressFromURIString::parse)
-            .toList());
+    addSeeds(akkaSeeds());
+  }
+
+  /** Returns an application's seed nodes; none on a standalone node. */
+  List<Address> akkaSeeds() {
+    return system.settings().config().getStringList("akka.cluster.seed-nodes").stream()
+        .map(AddressFromURIString::parse)
+        .distinct()
+        .toList();
   }
 
   /** Opens the replica, as after a crash. Throws an {@link java.io.UncheckedIOException}. */

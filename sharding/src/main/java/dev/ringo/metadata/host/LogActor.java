@@ -70,6 +70,7 @@ final class LogActor {
   private long searchEndMillis = Long.MIN_VALUE;
   private boolean hasFailed;
   private boolean isStopped;
+  private boolean hasWaitedForSeeds;
 
   /** The last failure that was logged, until there is a leader again. */
   private String lastFailure = "";
@@ -191,7 +192,7 @@ final class LogActor {
   }
 
   private void advance() {
-    if (!hasLog() && mayBootstrap()) {
+    if (!hasLog() && mayBootstrap() && !mustWaitForSeeds()) {
       replica.bootstrap();
     }
     if (hasLog()) {
@@ -230,6 +231,27 @@ final class LogActor {
                 it ->
                     cluster.state().getUnreachable().contains(it)
                         || replica.peersWithoutLog().contains(Members.hostPort(it.address())));
+  }
+
+  /**
+   * Akka's first seed node joins itself if no other answers, but it may only have lost its disk.
+   */
+  private boolean mustWaitForSeeds() {
+    List<Address> seeds = host.akkaSeeds();
+    long joined =
+        Members.of(cluster)
+            .filter(
+                it ->
+                    seeds.contains(it.address()) && !cluster.state().getUnreachable().contains(it))
+            .count();
+    boolean mustWait = seeds.indexOf(cluster.selfAddress()) == 0 && 2 * joined <= seeds.size();
+    if (mustWait && !hasWaitedForSeeds) {
+      hasWaitedForSeeds = true;
+      LOG.warn(
+          "This node has no data, and forms a cluster only when a majority of {} has joined",
+          seeds);
+    }
+    return mustWait;
   }
 
   private void shutDown(String reason) {
