@@ -14,7 +14,7 @@
 
 enum { SLOTS = 64 };
 /* A positive fault is the delay of each sync in milliseconds. */
-enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3 };
+enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3, UNREADABLE = -4 };
 enum operation { READ, WRITE, SYNC };
 
 static struct slot {
@@ -51,6 +51,10 @@ static int fails(const char *path, int fd, enum operation operation) {
     }
     size_t end = strlen(slots[i].directory);
     if (!strncmp(path, slots[i].directory, end) && (!path[end] || path[end] == '/')) {
+      if (slots[i].fault == UNREADABLE && operation == READ && fd >= 0 && fcntl(fd, F_GETFL) & O_DIRECT) {
+        errno = EIO;
+        return 1;
+      }
       return inject(&slots[i], operation);
     }
   }

@@ -10,7 +10,6 @@ import dev.ringo.embedded.NodeDisks;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.metadata.view.DiskMonitor;
 import dev.ringo.metadata.view.DiskProbe;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.ring.NodeId;
@@ -92,24 +91,28 @@ final class DiskRecovery {
    * Returns the directory for the successor of a downed actor system. Blocks while the metadata log
    * has no working disk.
    */
-  NodeDirectory next(ActorSystem<?> downed, DiskMonitor monitor, NodeDirectory current)
+  NodeDirectory next(
+      ActorSystem<?> downed,
+      Optional<DiskFailure> dataFailure,
+      boolean hasMetadataFailed,
+      NodeDirectory current)
       throws IOException {
     boolean isUsable = watch.join();
     watch = completedFuture(false);
     if (current.failure().isEmpty()) {
       storeClosed = downed.getWhenTerminated().toCompletableFuture();
     }
-    if (monitor.hasMetadataFailed()) {
+    if (hasMetadataFailed) {
       Path log = disks.metadata().orElseThrow().resolve(LogFiles.DIRECTORY);
       LOG.warn(
           "This node waits until {} works again. If you replace that disk, restart the node", log);
       DiskProbe probe = new DiskProbe(() -> DiskProbe.testWrite(log));
       awaitWorking(() -> probe.run(probation.plus(INTERVAL)), () -> Duration.ZERO, () -> false);
       return disks.open();
-    } else if (monitor.dataFailure().isEmpty()) {
+    } else if (dataFailure.isEmpty()) {
       return isUsable ? disks.open() : current;
     } else if (disks.metadata().isPresent()) {
-      return disks.retired(monitor.dataFailure().get());
+      return disks.retired(dataFailure.get());
     }
     LOG.warn(
         "The store is retired, and this node waits for a disk. Repair it, or mount an empty one");

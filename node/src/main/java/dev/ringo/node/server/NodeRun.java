@@ -2,6 +2,7 @@ package dev.ringo.node.server;
 
 import akka.Done;
 import akka.actor.BootstrapSetup;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -15,11 +16,14 @@ import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.gateway.Gateway;
 import dev.ringo.http.gateway.GatewaySettings;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.JournalException;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.host.LogMemory;
 import dev.ringo.metadata.host.MetadataDirectory;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.replica.memory.NodeMemory;
@@ -98,6 +102,8 @@ final class NodeRun {
 
   /** Null until the store has started. */
   private Services services;
+
+  private volatile boolean hasJournalFailed;
 
   /** The address of the gateway if it was opened before the node joined. */
   private Optional<InetSocketAddress> boundGateway = Optional.empty();
@@ -181,7 +187,11 @@ final class NodeRun {
           processState
               .disks
               .orElseThrow()
-              .next(system, services.disks(), options.directory().orElseThrow());
+              .next(
+                  system,
+                  dataFailure(),
+                  services != null && services.disks().hasMetadataFailed(),
+                  options.directory().orElseThrow());
       awaitRelease();
       // On a new disk, the node may have neither a log nor certificates.
       NodeOptions next = options.with(directory, otherNodes());
@@ -196,7 +206,13 @@ final class NodeRun {
   }
 
   private boolean hasDiskFailed() {
-    return services != null && services.disks().hasFailed();
+    return hasJournalFailed || (services != null && services.disks().hasFailed());
+  }
+
+  private Optional<DiskFailure> dataFailure() {
+    return hasJournalFailed
+        ? Optional.of(DiskFailure.IO_ERROR)
+        : Optional.ofNullable(services).flatMap(it -> it.disks().dataFailure());
   }
 
   private boolean isRetired() {
@@ -206,7 +222,7 @@ final class NodeRun {
   private List<Endpoint> otherNodes() {
     return Stream.concat(
             options.join().stream(),
-            services.member().log().image().cluster().stores().stream()
+            MetadataLog.get(system).image().cluster().stores().stream()
                 .filter(it -> !it.store().node().equals(options.id()))
                 .map(it -> Endpoint.parse(it.location().address())))
         .filter(it -> !SeedNodes.isSame(it, options.cluster()))
@@ -343,10 +359,31 @@ final class NodeRun {
       if (processState.encryption.isEmpty()) {
         RemotingProxy.start(system.classicSystem(), Optional.empty());
       }
+      if (!isRetired()
+          && !system.settings().config().getString(MetadataDirectory.SETTING).isEmpty()) {
+        openJournalOrRetire();
+      }
       RingoStore.start(system);
       services = Services.of(system);
     } catch (Exception e) { // Scala throws undeclared checked exceptions.
       throw StartFailures.explain(e, "--port", options.cluster());
+    }
+  }
+
+  /** A journal that cannot be opened counts as a broken disk, unless another process has it. */
+  private void openJournalOrRetire() throws IOException {
+    Path data = options.directory().orElseThrow().path();
+    // The log refuses a forgotten or foreign store before the journal changes it.
+    MetadataLog.get(system);
+    try {
+      FileJournal.open(system);
+    } catch (JournalException e) {
+      if (!JournalLock.isHeld(data)) {
+        LOG.error("This node stops using {}: its journal cannot be opened", data, e);
+        hasJournalFailed = true;
+        CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterDowningReason());
+      }
+      throw e;
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -43,6 +44,13 @@ public final class DiskProbe {
 
   private static final int BLOCK_BYTES = 4096;
   private static final long WAIT_MILLIS = 250;
+
+  /** A multiple of the block size of local file systems, as direct I/O requires. */
+  private static final int DIRECT_BYTES = 64 * 1024;
+
+  /** Shared by all probes, which ignore its contents. */
+  private static final ByteBuffer DIRECT_BUFFER =
+      ByteBuffer.allocateDirect(2 * DIRECT_BYTES).alignedSlice(DIRECT_BYTES);
 
   /** Blocking operations that fail if a disk is broken. */
   public interface Test {
@@ -125,5 +133,23 @@ public final class DiskProbe {
       file.force(false);
       Disk.read(file, 0, BLOCK_BYTES);
     }
+    readFromDevice(path);
+  }
+
+  /** Bypasses the page cache, if the file system and the JDK can. */
+  private static void readFromDevice(Path path) throws IOException {
+    try (FileChannel file = FileChannel.open(path, directOption())) {
+      file.read(DIRECT_BUFFER.duplicate(), 0);
+    } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
+      if (e instanceof IOException error && error.toString().contains("Input/output error")) {
+        throw error;
+      }
+    }
+  }
+
+  /** Naming this class would cause a compiler warning that cannot be suppressed. */
+  private static OpenOption directOption() throws ReflectiveOperationException {
+    return (OpenOption)
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
   }
 }

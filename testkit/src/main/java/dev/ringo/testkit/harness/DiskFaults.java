@@ -26,6 +26,7 @@ public final class DiskFaults {
   private static final int IO_ERROR = -1;
   private static final int READ_ONLY = -2;
   private static final int HANG = -3;
+  private static final int UNREADABLE = -4;
 
   private final Map<String, String> environment;
   private final MappedByteBuffer slots;
@@ -53,6 +54,11 @@ public final class DiskFaults {
   /** Fails reads, writes and syncs with EIO. */
   public void fail(Path directory) {
     set(directory, IO_ERROR);
+  }
+
+  /** Fails only direct reads with EIO, as if the page cache served all others. */
+  public void failUncachedReads(Path directory) {
+    set(directory, UNREADABLE);
   }
 
   /** Fails writes and syncs with EROFS. */

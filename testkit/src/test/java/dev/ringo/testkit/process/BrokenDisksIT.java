@@ -142,6 +142,30 @@ final class BrokenDisksIT {
     checkHistory();
   }
 
+  @Test
+  void aStoreIsRetiredWhileItsDiskCannotBeReadOrItsJournalCannotBeOpened() throws Exception {
+    start(ProcessHarness.onLoopback(Path.of("target", "unreadable-disk")), true);
+    faults.failUncachedReads(data(0));
+    awaitRetired(1, 0);
+
+    Path segment = data(0).resolve("commit-0");
+    faults.fail(segment);
+    faults.heal(data(0));
+    Awaitility.await("the journal to fail")
+        .atMost(LIMIT)
+        .until(
+            () ->
+                nodes
+                    .get(0)
+                    .log()
+                    .matches("(?s).*its journal cannot be opened.*serves as a gateway.*"));
+
+    faults.heal(segment);
+    cluster.awaitHealthy(LIMIT);
+    assertThat(cluster.nodes()).isEqualTo(nodes);
+    checkHistory();
+  }
+
   private void start(ProcessHarness harness, boolean hasMetadataDisks) throws IOException {
     cluster = harness;
     faults = new DiskFaults(root);
