@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
@@ -7,6 +8,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FrameReader;
+import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,8 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,21 +39,39 @@ final class Erasure {
 
   private static final Logger LOG = LoggerFactory.getLogger(Erasure.class);
   private static final int NONE = -1;
+  private static final int ZERO_BYTES = 64 * 1024;
+
+  /**
+   * Damage that may hide a part of an entry to erase, with the metadata frames before it.
+   *
+   * @param event the offset after the last intact trailer before it
+   */
+  record Suspect(long event, long from, long to) {}
 
   private Erasure() {}
 
   /** Finds the user entries to erase, including those truncated from the log. */
   static List<ErasedRange> find(Path data, long end, ErasureFilter filter) throws IOException {
+    return find(data, end, filter, suspect -> filter.onUnerasableDamage());
+  }
+
+  /** Like {@link #find(Path, long, ErasureFilter)}, but passes damage to {@code suspects}. */
+  static List<ErasedRange> find(
+      Path data, long end, ErasureFilter filter, Consumer<Suspect> suspects) throws IOException {
     List<ErasedRange> found = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
       FrameReader frames = new FrameReader(file, 0, end);
       long metadataStart = NONE;
       long intactEnd = 0;
+      long entryEnd = 0;
+      long eventEnd = 0;
       boolean followsValueMetadata = false;
       while (frames.next()) {
-        checkDamage(file, intactEnd, frames.start(), filter);
-        if (followsValueMetadata && frames.skippedDamage() && isOfErasedEntry(frames, filter)) {
-          filter.onUnerasableDamage();
+        if (isSuspect(file, intactEnd, frames.start(), filter)
+            || (followsValueMetadata
+                && frames.skippedDamage()
+                && isOfErasedEntry(frames, filter))) {
+          suspects.accept(new Suspect(eventEnd, entryEnd, frames.start()));
         }
         followsValueMetadata = frames.frame().has(Frame.VALUE_METADATA);
         intactEnd = frames.end();
@@ -55,11 +79,15 @@ final class Erasure {
             metadataStart == NONE || frames.skippedDamage() ? frames.start() : metadataStart;
         Frame frame = frames.frame();
         metadataStart = frame.endsEntry() ? NONE : start;
+        entryEnd = frame.endsEntry() ? intactEnd : entryEnd;
+        eventEnd = Trailer.of(frame, frames.start()).isPresent() ? intactEnd : eventEnd;
         if (frame.endsEntry() && !frame.has(Frame.SKIP) && filter.isErased(frame)) {
           found.add(ErasedRange.of(start, Disk.read(file, start, (int) (frames.end() - start))));
         }
       }
-      checkDamage(file, intactEnd, end, filter);
+      if (isSuspect(file, intactEnd, end, filter)) {
+        suspects.accept(new Suspect(eventEnd, entryEnd, end));
+      }
     }
     return found;
   }
@@ -69,19 +97,75 @@ final class Erasure {
     return frame.has(Frame.SKIP) ? frame.has(Frame.ERASED) : filter.isErased(frame);
   }
 
-  /** Reports the bytes between two intact frames, unless they belong to frames that may stay. */
-  private static void checkDamage(FileChannel file, long from, long to, ErasureFilter filter)
+  /** Whether the bytes between two intact frames are anything but frames that may stay. */
+  private static boolean isSuspect(FileChannel file, long from, long to, ErasureFilter filter)
       throws IOException {
     for (long at = from; at < to; ) {
-      long length =
-          to - at < Frame.OVERHEAD ? -1 : Frame.lengthAt(Disk.read(file, at, Frame.OVERHEAD), 0);
-      if (length < 0
-          || length > to - at
-          || !mayStay(new Frame(Disk.read(file, at, Math.toIntExact(length)), 0), filter)) {
-        filter.onUnerasableDamage();
-        return;
+      Optional<Frame> frame = frameAt(file, at, to);
+      if (frame.isEmpty() || !mayStay(frame.get(), filter)) {
+        return true;
       }
-      at += length;
+      at += frame.get().length();
+    }
+    return false;
+  }
+
+  /** Returns a frame whose header is intact, and which ends by {@code to}. */
+  private static Optional<Frame> frameAt(FileChannel file, long at, long to) throws IOException {
+    long length =
+        to - at < Frame.OVERHEAD ? -1 : Frame.lengthAt(Disk.read(file, at, Frame.OVERHEAD), 0);
+    return length < 0 || length > to - at
+        ? Optional.empty()
+        : Optional.of(new Frame(Disk.read(file, at, Math.toIntExact(length)), 0));
+  }
+
+  /**
+   * Zeroes damage in a file that will never be repaired. Intact headers stay, because salvage
+   * counts the entries by them. Reports to the filter if a value may remain nonetheless.
+   */
+  static void zeroDamage(Path data, List<Suspect> suspects, ErasureFilter filter)
+      throws IOException {
+    // The intact frames between two damaged ranges of an event may be the content of a value.
+    Map<Long, Long> firstOfEvent = new HashMap<>();
+    boolean mayRemain = hasBlobs(data.getParent());
+    try (FileChannel file =
+        FileChannel.open(data, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      for (Suspect suspect : suspects) {
+        mayRemain |=
+            firstOfEvent.computeIfAbsent(suspect.event(), any -> suspect.from()) != suspect.from();
+        zero(file, suspect, filter);
+      }
+      file.force(false);
+    }
+    if (mayRemain) {
+      filter.onUnerasableDamage();
+    }
+  }
+
+  /** A saved tail has its own links to blobs, of which a damaged entry may have named one. */
+  private static boolean hasBlobs(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.anyMatch(file -> BlobRef.isName(file.getFileName().toString()));
+    }
+  }
+
+  private static void zero(FileChannel file, Suspect suspect, ErasureFilter filter)
+      throws IOException {
+    for (long at = suspect.from(); at < suspect.to(); ) {
+      Optional<Frame> frame = frameAt(file, at, suspect.to());
+      long next = frame.isPresent() ? at + frame.get().length() : suspect.to();
+      if (frame.isEmpty()) {
+        zero(file, at, next);
+      } else if (!mayStay(frame.get(), filter)) {
+        zero(file, at + Frame.BODY_OFFSET, next - Frame.MAGIC_BYTES);
+      }
+      at = next;
+    }
+  }
+
+  private static void zero(FileChannel file, long from, long to) throws IOException {
+    for (long at = from; at < to; at += ZERO_BYTES) {
+      Disk.writeAll(file, at, ByteBuffer.allocate((int) Math.min(ZERO_BYTES, to - at)));
     }
   }
 

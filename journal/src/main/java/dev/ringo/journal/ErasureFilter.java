@@ -9,6 +9,8 @@ public interface ErasureFilter {
   /** Whether to erase the user entry that this frame ends. Its key is intact. */
   boolean isErased(Frame entry);
 
-  /** Called for damage that may contain a part of an entry to erase. It is left as it is. */
+  /**
+   * Called for damage that may contain a part of an entry to erase. That part stays in the files.
+   */
   default void onUnerasableDamage() {}
 }

@@ -182,7 +182,7 @@ public final class FileJournal extends AsyncWriteJournal {
     return found;
   }
 
-  /** Erases entries in a quarantined file; see {@link #erase}. */
+  /** Erases entries in a quarantined file, and the damage that may hide one; see {@link #erase}. */
   public static void eraseQuarantined(
       Path directory, ErasureFilter filter, Consumer<List<ErasedRange>> first) throws IOException {
     Path data = directory.resolve(DataFile.NAME);
@@ -191,10 +191,14 @@ public final class FileJournal extends AsyncWriteJournal {
       id = EventReader.idOf(file);
     }
     Erasure.complete(data, id);
-    List<ErasedRange> found = Erasure.find(data, Files.size(data), filter);
+    List<Erasure.Suspect> suspects = new ArrayList<>();
+    List<ErasedRange> found = Erasure.find(data, Files.size(data), filter, suspects::add);
     if (!found.isEmpty()) {
       first.accept(found);
       Erasure.run(data, id, found);
+    }
+    if (!suspects.isEmpty()) {
+      Erasure.zeroDamage(data, suspects, filter);
     }
   }
 

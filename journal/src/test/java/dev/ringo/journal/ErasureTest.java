@@ -233,4 +233,62 @@ final class ErasureTest {
       }
     }
   }
+
+  /** Erases the key in a quarantined file, and returns whether that is complete. */
+  private boolean eraseQuarantined(byte[] content) throws IOException {
+    Files.write(directory.resolve(DataFile.NAME), content);
+    AtomicBoolean isComplete = new AtomicBoolean(true);
+    FileJournal.eraseQuarantined(
+        directory,
+        new ErasureFilter() {
+          @Override
+          public boolean isErased(Frame frame) {
+            return frame.hasKey(KEY);
+          }
+
+          @Override
+          public void onUnerasableDamage() {
+            isComplete.set(false);
+          }
+        },
+        ranges -> {});
+    return isComplete.get();
+  }
+
+  @Test
+  void damageInAQuarantinedFileIsErasedWithoutItsNeighbours() throws IOException {
+    byte[] other = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {2});
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.writeBytes(other);
+    file.writeBytes(MetadataCodec.toFrame(Metadata.NONE.withUser("note", SECRET + SECRET)));
+    file.writeBytes(
+        Frame.encode(EntryId.at(1), 0, KEY, SECRET.repeat(2).getBytes(StandardCharsets.US_ASCII)));
+    int end = file.size();
+    file.writeBytes(other);
+
+    for (int at = other.length; at < end; at += 3) {
+      byte[] damaged = file.toByteArray();
+      damaged[at] ^= 1;
+      assertThat(eraseQuarantined(damaged)).as("byte %d", at).isTrue();
+      assertThat(isSecretInAnyFile()).as("byte %d", at).isFalse();
+      byte[] erased = Files.readAllBytes(directory.resolve(DataFile.NAME));
+      assertThat(erased).hasSameSizeAs(damaged).startsWith(other).endsWith(other);
+      assertThat(eraseQuarantined(erased)).as("byte %d again", at).isTrue();
+    }
+    assertThat(eraseQuarantined(Arrays.copyOf(file.toByteArray(), end - 1))).isTrue();
+    assertThat(isSecretInAnyFile()).isFalse();
+  }
+
+  @Test
+  void aValueThatMayOutliveItsDamagedEntryIsReported() throws IOException {
+    byte[] inner = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {2});
+    byte[] outer = Frame.encode(EntryId.at(1), 0, KEY, inner);
+    outer[0] ^= 1;
+    assertThat(eraseQuarantined(outer)).isFalse();
+
+    ValueDigest digest = new ValueDigest();
+    digest.add(ByteBuffer.allocate(1));
+    Files.createFile(directory.resolve(digest.describe(EntryId.at(1)).name()));
+    assertThat(eraseQuarantined(new byte[100])).isFalse();
+  }
 }

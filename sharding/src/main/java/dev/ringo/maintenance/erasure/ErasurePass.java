@@ -78,6 +78,9 @@ final class ErasurePass {
   /** The failure of the first replica that could not be read or written. */
   private Optional<IOException> failure = Optional.empty();
 
+  /** The erasures that may cover entries of such a replica. */
+  private final Set<Erasure> failed = new HashSet<>();
+
   /**
    * Creates a pass for all erasures that are known now.
    *
@@ -134,18 +137,17 @@ final class ErasurePass {
     if (!isStopped()) {
       domains.forEach(this::purgeIndex);
     }
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
     if (!isStopped()) {
-      unfinished.forEach(hints::remove);
       finish(leftovers);
     }
   }
 
   /** Records the erasures that have left nothing behind, and fails if there are others. */
   private void finish(List<Leftovers.Leftover> leftovers) throws IOException {
-    Set<Erasure> completed = new HashSet<>(unfinished);
+    Set<Erasure> applied = new HashSet<>(unfinished);
+    applied.removeAll(failed);
+    applied.forEach(hints::remove);
+    Set<Erasure> completed = new HashSet<>(applied);
     List<Leftovers.Leftover> causes = new ArrayList<>();
     for (Leftovers.Leftover leftover : leftovers) {
       if (completed.removeIf(leftover::delays)) {
@@ -153,9 +155,11 @@ final class ErasurePass {
       }
     }
     erased.markFinished(completed);
-    searched.addAll(unfinished);
+    searched.addAll(applied);
     searched.removeAll(completed);
-    if (!causes.isEmpty()) {
+    if (failure.isPresent()) {
+      throw failure.get();
+    } else if (!causes.isEmpty()) {
       throw new IOException(causes.toString());
     }
   }
@@ -252,7 +256,10 @@ final class ErasurePass {
     void run(ChunkInfo info) throws IOException;
   }
 
-  /** Runs a step for a replica if the pass has to search it. A failure does not end the pass. */
+  /**
+   * Runs a step for a replica if the pass has to search it. A failure delays only the erasures of
+   * its domain, or all if that is unknown.
+   */
   private void attempt(Path directory, ChunkId chunk, Step step) {
     try {
       Optional<ChunkInfo> info = infoOf(directory, chunk);
@@ -260,7 +267,13 @@ final class ErasurePass {
         step.run(info.get());
       }
     } catch (IOException | RuntimeException e) {
-      failure = failure.or(() -> Optional.of(new IOException(directory + ": " + e, e)));
+      Optional<DomainName> domain =
+          member.catalog().findByChunk(chunk).map(it -> it.firstChunk().domain());
+      List<Erasure> affected =
+          unfinished.stream().filter(it -> domain.map(it.domain()::equals).orElse(true)).toList();
+      if (failed.addAll(affected)) {
+        failure = failure.or(() -> Optional.of(new IOException(directory + ": " + e, e)));
+      }
     }
   }
 

@@ -553,6 +553,17 @@ final class ErasedValuesTest {
           .isInstanceOf(Stored.class);
       Path data = node.path().resolve(ChunkId.of(0, NAME).directoryName()).resolve("data");
       assertThat(Files.readString(data, StandardCharsets.ISO_8859_1)).contains("secret");
+      DomainName other = DomainName.of("other");
+      await(client.create(other, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      Files.createDirectories(
+          node.path()
+              .resolve(FileJournal.QUARANTINE_PREFIX + ChunkId.of(0, other) + ".1")
+              .resolve("data"));
+      assertThat(await(client.erase(NAME, bytes("j"), AWAIT_TIMEOUT)))
+          .as("an unreadable replica of another domain delays nothing")
+          .isInstanceOfSatisfying(
+              Erased.class, done -> assertThat(done.report().working()).isEmpty());
+
       // The first directory of the pass. Reading a directory as a file fails.
       String first = ChunkId.DIRECTORY_PREFIX + "0".repeat(32);
       Files.createDirectories(node.path().resolve(first).resolve("data"));
