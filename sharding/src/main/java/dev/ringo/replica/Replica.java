@@ -422,11 +422,22 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   boolean mustWait(ReplicaState state, Append command, Event event) {
     boolean areMissing =
         missingBlobs.areMissingFor(command, event, () -> node.metadata().find(chunk));
-    // A replica that is waiting for a blob must not hold up others, since the blob may be lost.
+    Protocol.Append append = command.append();
+    updateIsPartial(state, !areMissing && append.end().index() >= append.committed());
+    PartialReplicas partial = node.limit().partial();
+    if (isPartial && areMissing) {
+      // It must not hold up others, since the blob may be lost.
+      partial.addStalled(chunk, state.counted(), System.nanoTime());
+    }
     boolean isFull =
         areMissing
             ? missingBlobs.isDiskFull()
-            : !mayGrow(state, command.append(), (Appended) event);
+            : isPartial
+                && !partial.grow(
+                    chunk,
+                    state.counted(),
+                    sizeOf(((Appended) event).batches()),
+                    System.nanoTime());
     if (isFull) {
       rejectForCapacity(state, command);
     }
@@ -434,18 +445,14 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   /** Only a new replica on disk may have to wait for others: no commit waits for it yet. */
-  private boolean mayGrow(ReplicaState state, Protocol.Append append, Appended event) {
-
-    PartialReplicas partial = node.limit().partial();
-    hasCaughtUp |= append.end().index() >= append.committed();
+  private void updateIsPartial(ReplicaState state, boolean reachesCommit) {
+    hasCaughtUp |= reachesCommit;
     if (!hasCaughtUp && index.isPresent() && !listedReplicas().contains(state.log().self())) {
       isPartial = true;
-      return partial.grow(chunk, state.counted(), sizeOf(event.batches()), System.nanoTime());
     } else if (isPartial) {
       isPartial = false;
-      partial.remove(chunk);
+      node.limit().partial().remove(chunk);
     }
-    return true;
   }
 
   private Effect<PersistedEvent, ReplicaState> onBlobPulled(

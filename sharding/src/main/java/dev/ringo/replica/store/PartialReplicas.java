@@ -7,8 +7,10 @@ import java.util.Map;
 
 /**
  * The new replicas on a node's disk that are still catching up. Each has its index in memory until
- * it is complete. The oldest one may always grow and the others share a limit, so that together
- * they cannot use up the memory before any is complete. Thread-safe.
+ * it is complete. The oldest one has priority and the others share a limit, so that together they
+ * cannot use up the memory before any is complete. One that stalls, as on a lost blob, loses its
+ * priority but keeps its memory, so a second limit bounds what such replicas accumulate.
+ * Thread-safe.
  */
 public final class PartialReplicas {
 
@@ -18,6 +20,7 @@ public final class PartialReplicas {
   private record Partial(long bytes, long lastRequestNanos) {}
 
   private final long sharedBytes;
+  private final long maxStalledBytes;
 
   /** The oldest first. */
   private final Map<ChunkId, Partial> replicas = new LinkedHashMap<>();
@@ -26,8 +29,11 @@ public final class PartialReplicas {
 
   /**
    * @param sharedBytes the memory for all replicas but the oldest
+   * @param maxStalledBytes the memory of the others above which only the largest replica gets
+   *     priority
    */
-  PartialReplicas(long sharedBytes) {
+  PartialReplicas(long sharedBytes, long maxStalledBytes) {
+    this.maxStalledBytes = maxStalledBytes;
     this.sharedBytes = sharedBytes;
   }
 
@@ -41,15 +47,33 @@ public final class PartialReplicas {
     put(chunk, new Partial(bytes, nanos));
     Map.Entry<ChunkId, Partial> oldest = oldest();
     while (nanos - oldest.getValue().lastRequestNanos() >= IDLE_TIMEOUT.toNanos()) {
-      replicas.put(oldest.getKey(), replicas.remove(oldest.getKey()));
+      moveToEnd(oldest.getKey());
       oldest = oldest();
     }
+    boolean isOldest = oldest.getKey().equals(chunk);
+    long otherBytes = allBytes - oldest.getValue().bytes();
     boolean mayGrow =
-        oldest.getKey().equals(chunk) || allBytes - oldest.getValue().bytes() + more <= sharedBytes;
+        isOldest
+            ? otherBytes <= maxStalledBytes
+                || replicas.values().stream().allMatch(it -> it.bytes() <= bytes)
+            : otherBytes + more <= sharedBytes;
     if (mayGrow) {
       put(chunk, new Partial(bytes + more, nanos));
+    } else if (isOldest) {
+      moveToEnd(chunk);
     }
     return mayGrow;
+  }
+
+  /** Counts the memory of a replica that cannot grow now. This gives it no priority. */
+  public synchronized void addStalled(ChunkId chunk, long bytes, long nanos) {
+    if (!replicas.containsKey(chunk)) {
+      put(chunk, new Partial(bytes, nanos - IDLE_TIMEOUT.toNanos()));
+    }
+  }
+
+  private void moveToEnd(ChunkId chunk) {
+    replicas.put(chunk, replicas.remove(chunk));
   }
 
   private Map.Entry<ChunkId, Partial> oldest() {

@@ -58,7 +58,7 @@ public final class StorageLimit {
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
     this.reservedBytes = reservedBytes;
-    this.partial = new PartialReplicas(maxBytes / 4);
+    this.partial = new PartialReplicas(maxBytes / 4, maxBytes / 2);
     this.free = disk.map(StorageLimit::usableSpace).orElse(Long.MAX_VALUE);
     this.refreshNanos = System.nanoTime() + REFRESH_INTERVAL.toNanos();
   }
