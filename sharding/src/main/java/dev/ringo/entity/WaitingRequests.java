@@ -118,17 +118,20 @@ final class WaitingRequests {
         .map(Waiting::request)
         .filter(CreateChunk.class::isInstance)
         .map(request -> decided(((CreateChunk) request).info()))
-        .findFirst()
-        .filter(create -> catalog.image().allowsCreation(create));
+        .filter(create -> catalog.image().allowsCreation(create))
+        .findFirst();
   }
 
-  /** A creator that lost the name completes the creation of the winner, which may have failed. */
+  /**
+   * A creator that lost the name completes the creation of the winner, which may have failed. It
+   * cannot complete a table, whose first partition must be the last to be created.
+   */
   private ChunkInfo decided(ChunkInfo requested) {
     return catalog
         .image()
         .holderOf(requested.domain())
         .map(DomainImage::first)
-        .filter(first -> first.id().equals(chunk))
+        .filter(first -> !first.isTable() && first.id().equals(chunk))
         .orElse(requested);
   }
 

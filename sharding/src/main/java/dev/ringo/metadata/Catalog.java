@@ -202,10 +202,28 @@ public final class Catalog extends CatalogView {
    */
   public CompletionStage<Decision> delete(
       DomainName visibleName, boolean isTable, Duration timeout) {
+    long start = System.nanoTime();
     return decide(
-        () -> current(visibleName),
-        timeout,
-        (found, remaining) -> delete(found.name(), isTable, Optional.empty(), remaining));
+            () -> current(visibleName),
+            timeout,
+            (found, remaining) -> delete(found.name(), isTable, Optional.empty(), remaining))
+        .thenCompose(
+            outcome ->
+                outcome == Decision.NO_SUCH_DOMAIN && isTable
+                    ? abortTable(current(visibleName), remainderOf(timeout, start))
+                        .thenApply(any -> outcome)
+                    : completedFuture(outcome));
+  }
+
+  /** Drops the partitions of an incomplete table. A creator that is still running starts over. */
+  private CompletionStage<Decision> abortTable(DomainName internalName, Duration timeout) {
+    return image().findIncomplete(internalName).filter(it -> it.first().isTable()).isPresent()
+        ? submit(new DomainRecord.AbortCreation(internalName), timeout)
+        : completedFuture(Decision.NO_SUCH_DOMAIN);
+  }
+
+  private static Duration remainderOf(Duration timeout, long startNanos) {
+    return timeout.minusNanos(Math.min(System.nanoTime() - startNanos, timeout.toNanos()));
   }
 
   private CompletionStage<Decision> delete(
@@ -216,7 +234,7 @@ public final class Catalog extends CatalogView {
             now ->
                 submit(
                     new DeleteDomain(internalName, isTable, emptyAt, now),
-                    timeout.minusNanos(Math.min(System.nanoTime() - start, timeout.toNanos()))))
+                    remainderOf(timeout, start)))
         .thenCompose(outcome -> ifDone(outcome, () -> log.awaitLeases().thenApply(any -> outcome)));
   }
 

@@ -27,7 +27,7 @@ public record ChunksImage(PSortedMap<ChunkId, ChunkState> byId) {
     return new ChunksImage(byId.minusAll(chunks));
   }
 
-  /** Also finds the partitions of failed creations, whose ids are not known. */
+  /** Also finds the chunks that are still being created. */
   ChunksImage without(DomainName domain) {
     return without(
         byId.entrySet().stream()

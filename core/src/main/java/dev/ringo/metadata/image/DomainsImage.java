@@ -46,19 +46,14 @@ public record DomainsImage(
         && find(chunk.domain()).filter(it -> it.chunks() > chunk.number() + 1).isPresent();
   }
 
-  /**
-   * Whether a chunk has never existed, and belongs to the holder of its name. A table's later
-   * partitions precede that decision.
-   */
+  /** Whether a chunk has never existed, and belongs to the holder of its name. */
   public boolean allowsCreation(ChunkInfo chunk) {
     if (!current(chunk.domain().baseName()).equals(chunk.domain())) {
       return false;
     }
-    return (chunk.isTable() && chunk.number() > 0)
-        ? find(chunk.domain()).isEmpty()
-        : holderOf(chunk.domain())
-            .filter(it -> it.first().equals(chunk.at(0)) && it.chunks() <= chunk.number())
-            .isPresent();
+    return holderOf(chunk.domain())
+        .filter(it -> it.first().equals(chunk.at(0)) && it.chunks() <= chunk.number())
+        .isPresent();
   }
 
   public boolean isDeleted(DomainName internalName) {

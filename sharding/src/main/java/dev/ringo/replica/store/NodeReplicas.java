@@ -34,7 +34,7 @@ public final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, Published
   /** The keys are the damaged replicas, and those that were repaired since the last query. */
   private final transient Map<ChunkId, Boolean> damaged = new ConcurrentHashMap<>();
 
-  /** The names for which two replicas have had one number, because a table was created twice. */
+  /** The names for which two replicas have had one number, as a recovery has lost a creation. */
   private final transient Set<DomainName> ambiguous = ConcurrentHashMap.newKeySet();
 
   @Override

@@ -28,10 +28,10 @@ import java.util.stream.IntStream;
 
 /**
  * Creates a table's partitions. A retry with the same options completes an interrupted creation.
- * Creations with other options are not blocked, because they share only the id of partition 0.
+ * One with other options aborts it, which drops its partitions.
  *
  * <pre>
- *   partitions 1 and up ──> metadata record ──> partition 0: the table exists
+ *   metadata record ──> partitions 1 and up ──> partition 0: the table exists
  * </pre>
  */
 record TableCreation(
@@ -69,19 +69,17 @@ record TableCreation(
     Optional<ChunkInfo> existing = catalog.find(name).map(CatalogEntry::firstChunk);
     return existing.isPresent()
         ? completedFuture(notCreated(new Found(existing, true)))
-        : continueAt(1);
-  }
-
-  private CompletionStage<CreateTableResult> continueAt(int partition) {
-    return partition < partitions
-        ? createFrom(partition)
         : catalog
             .beginCreation(info(0), List.of(), Deadlines.remaining(deadlineNanos))
             .thenCompose(
                 outcome ->
                     outcome == Decision.DONE
-                        ? createFrom(0)
+                        ? continueAt(1)
                         : completedFuture(new TableNotCreated(Refusals.of(outcome))));
+  }
+
+  private CompletionStage<CreateTableResult> continueAt(int partition) {
+    return createFrom(partition < partitions ? partition : 0);
   }
 
   /** Creates a batch of partitions concurrently, and then the rest. */

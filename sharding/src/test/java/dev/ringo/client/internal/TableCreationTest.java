@@ -11,6 +11,7 @@ import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.CreateTableResult;
@@ -20,10 +21,14 @@ import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult.Stored;
 import dev.ringo.model.TableOptions;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.Decision;
 import dev.ringo.ring.DomainName;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +68,40 @@ final class TableCreationTest {
     DomainName name = interruptedCreation("other-table");
     assertThat(create(node, name, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
     assertThat(create(node, name, FIVE)).isEqualTo(new TableExists(3, 1));
+    awaitDropped(name);
+  }
+
+  @Test
+  void aDeletionDropsThePartitionsOfAnInterruptedCreation() throws Exception {
+    DomainName name = interruptedCreation("deleted");
+    assertThat(await(catalog().delete(name, true, AWAIT_TIMEOUT)))
+        .isEqualTo(Decision.NO_SUCH_DOMAIN);
+    awaitDropped(name);
+  }
+
+  @Test
+  void aCreatorThatLostTheNameCreatesNoPartition() throws Exception {
+    DomainName name = interruptedCreation("contested");
+    TestProbe<CreateReply> replies = TestProbe.create(node.system(0));
+    for (int partition = 0; partition < 2; partition++) {
+      Services.of(node.system(0))
+          .owners()
+          .tell(new CreateChunk(1, ChunkInfo.ofTable(name, partition, 0, 2), replies.ref()));
+      assertThat(replies.receiveMessage(AWAIT_TIMEOUT).status())
+          .isEqualTo(CreateStatus.UNAVAILABLE);
+    }
+    assertThat(create(node, name, FIVE)).isEqualTo(new TableCreated(5, 1));
+  }
+
+  @Test
+  void oneOfTwoConcurrentCreatorsWins() throws Exception {
+    DomainName name = DomainName.of("race");
+    CompletionStage<CreateTableResult> other =
+        RingoClient.get(node.system(0)).table(name).create(FIVE.withPartitions(3));
+    assertThat(List.of(create(node, name, FIVE), await(other)))
+        .isIn(
+            List.of(new TableCreated(5, 1), new TableExists(5, 1)),
+            List.of(new TableExists(3, 1), new TableCreated(3, 1)));
   }
 
   @Test
@@ -93,9 +132,20 @@ final class TableCreationTest {
     assertThat(numbers).hasSize(tables);
   }
 
-  private static DomainName interruptedCreation(String table) {
+  private static Catalog catalog() {
+    return Services.of(node.system(0)).member().catalog();
+  }
+
+  private static void awaitDropped(DomainName name) {
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> Services.of(node.system(0)).local().ofDomain(name).isEmpty());
+  }
+
+  private static DomainName interruptedCreation(String table) throws Exception {
     DomainName name = DomainName.of(table);
     ChunkInfo left = ChunkInfo.ofTable(name, 1, 0, 5);
+    await(catalog().beginCreation(left.at(0), List.of(), AWAIT_TIMEOUT));
     TestProbe<CreateReply> replies = TestProbe.create(node.system(0));
     Owners domains = Services.of(node.system(0)).owners();
     replies.awaitAssert(
