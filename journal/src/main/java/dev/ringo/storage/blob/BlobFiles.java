@@ -91,6 +91,9 @@ public final class BlobFiles {
   /** Directories in which an entry was erased whose blob is not known. */
   private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
 
+  /** Chunks with a blob whose repair has failed since {@link #takeFailedRepairs}. */
+  private final Set<ChunkId> failedRepairs = ConcurrentHashMap.newKeySet();
+
   public BlobFiles(Path root) {
     this(root, new FileAccess(), 0);
   }
@@ -486,6 +489,17 @@ public final class BlobFiles {
    */
   boolean takeCleanupRequest(Path directory) {
     return toClean.remove(directory);
+  }
+
+  public void onRepairFailed(ChunkId chunk) {
+    failedRepairs.add(chunk);
+  }
+
+  /** Returns the chunks in which the repair of a blob has failed since the last call. */
+  public List<ChunkId> takeFailedRepairs() {
+    List<ChunkId> chunks = List.copyOf(failedRepairs);
+    chunks.forEach(failedRepairs::remove);
+    return chunks;
   }
 
   /** Deletes the blobs of a closed chunk that none of its entries needs. */

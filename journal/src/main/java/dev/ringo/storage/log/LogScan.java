@@ -56,7 +56,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return readChecked(slot, () -> locate(slot, false));
   }
 
-  private EntryScan headAt(int slot) {
+  EntryScan headAt(int slot) {
     return readChecked(slot, () -> locate(slot, true));
   }
 

@@ -448,6 +448,11 @@ public final class StoredLog implements LocalLog {
     return scan(LogScan.ONE_ENTRY).entryAt((int) entryIndex - 1);
   }
 
+  /** Like {@link #entryAt}, for the {@link dev.ringo.format.EntryHead}. */
+  public EntryScan headAt(long entryIndex) {
+    return scan(LogScan.ONE_ENTRY).headAt((int) entryIndex - 1);
+  }
+
   /** Whether there is an entry with a key, even if keys are not indexed. */
   public boolean holds(byte[] key, long upTo) {
     return candidates(key, upTo)

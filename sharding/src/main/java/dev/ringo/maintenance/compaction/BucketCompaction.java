@@ -265,7 +265,7 @@ final class BucketCompaction {
   private boolean mayBeRepeated(PublishedReplica replica, BitSet indexes) {
     long since = actors.member().clock().now().minus(normalDelay).getEpochSecond();
     return indexes.stream()
-        .mapToObj(replica.stored()::entryAt)
+        .mapToObj(replica.stored()::headAt)
         .anyMatch(entry -> entry.hasIdempotencyKey() && entry.frame().id().seconds() >= since);
   }
 

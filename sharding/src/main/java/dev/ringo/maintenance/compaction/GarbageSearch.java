@@ -2,7 +2,6 @@ package dev.ringo.maintenance.compaction;
 
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.model.Value;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.ObjectEntry;
@@ -56,12 +55,12 @@ final class GarbageSearch {
     left.set(1, Math.toIntExact(replica.seal()));
     List<byte[]> keys = new ArrayList<>();
     for (int index = left.nextSetBit(0); index >= 0; index = left.nextSetBit(index + 1)) {
-      Frame frame = replica.stored().entryAt(index).frame();
+      Frame frame = replica.stored().headAt(index).frame();
       if (!frame.has(Frame.SKIP)) {
         keys.add(frame.key());
         replica.stored().indexesOf(frame.key(), replica.seal()).forEach(left::clear);
       }
-      if (keys.size() == KeyHistories.PARALLELISM) {
+      if (keys.size() == KeyHistories.KEYS_PER_SEARCH) {
         histories.forEach(keys, this::judge);
         keys.clear();
       }
@@ -119,10 +118,10 @@ final class GarbageSearch {
   }
 
   private ObjectEntry entryAt(int index) {
-    EntryScan entry = replica.stored().entryAt(index);
+    EntryScan entry = replica.stored().headAt(index);
     if (entry.frame().has(Frame.SKIP)) {
       throw new IllegalStateException("entry " + index + " was erased during the search");
     }
-    return KeyHistories.entryOf(Value.of(entry, histories.bucket(), replica.info().number()));
+    return KeyHistories.entryOf(entry, replica.info().number());
   }
 }

@@ -26,10 +26,12 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -104,6 +106,8 @@ final class ReplicaScrub {
   /** Blobs that were found and are not yet checked. */
   private final Deque<BlobRef> values = new ArrayDeque<>();
 
+  private final Set<String> blobNames = new HashSet<>();
+
   private long offset;
   private boolean isFileRead;
 
@@ -136,6 +140,11 @@ final class ReplicaScrub {
       LOG.error("Parts of the file of {} cannot be read: {}", this, e.toString());
       return Result.FAILED;
     }
+  }
+
+  /** Whether an entry refers to a blob, once the scrub is done. */
+  boolean hasBlob(String name) {
+    return blobNames.contains(name);
   }
 
   /** Returns the replica as it is now; empty if it was dropped, is reloading, or the node stops. */
@@ -209,6 +218,7 @@ final class ReplicaScrub {
 
   /** Has the host check a blob and repair it if necessary. Returns the throttling delay. */
   private Duration check(BlobRef value, ActorRef<BlobHost.Command> host) {
+    blobNames.add(value.name());
     CompletionStage<BlobHost.Checked> reply =
         AskPattern.ask(
             host,

@@ -18,6 +18,7 @@ import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
+import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
@@ -57,6 +58,8 @@ public final class Scrubber {
   private static final Duration IDLE_DELAY = Duration.ofSeconds(1);
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
   private static final Duration REWRITE_BACKOFF = Duration.ofMinutes(1);
+  private static final long MIN_RETRY_SECONDS = 2;
+  private static final long MAX_RETRY_SECONDS = 3_600;
   private static final int RECHECK_BATCH_SIZE = 20;
   private static final int MAX_DAMAGED = 10_000;
   private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofDays(1);
@@ -119,6 +122,14 @@ public final class Scrubber {
 
   /** Values that could not be repaired when they were checked. */
   private final Set<DamagedBlob> damagedBlobs = ConcurrentHashMap.newKeySet();
+
+  /** Since when the repair of a blob has been failing in each replica, in epoch seconds. */
+  private final Map<ChunkId, Long> failingSince = new HashMap<>();
+
+  /**
+   * When these replicas are scrubbed again. Only their entries tell which blobs are still needed.
+   */
+  private final DueQueue<ChunkId> retries = new DueQueue<>();
 
   private volatile boolean isReading;
 
@@ -234,6 +245,7 @@ public final class Scrubber {
       changed.remove(chunk);
       onChange(chunk);
     }
+    resources.values().orElseThrow().files().takeFailedRepairs().forEach(this::retryLater);
     recheck();
     rewriteDamagedFiles();
     checkMemoryBackedFiles();
@@ -251,8 +263,27 @@ public final class Scrubber {
         .filter(published::containsKey)
         .findFirst()
         .or(() -> log.due(published::containsKey, lastScrubbed, now()))
+        .or(this::nextRetry)
         .map(published::get)
         .ifPresentOrElse(this::scrub, () -> LockSupport.parkNanos(IDLE_DELAY.toNanos()));
+  }
+
+  /** Waits for as long as the repair has been failing, so the backoff doubles. */
+  private void retryLater(ChunkId chunk) {
+    if (!hasReplica(chunk)) {
+      failingSince.remove(chunk);
+      return;
+    }
+    long failing = now() - failingSince.computeIfAbsent(chunk, any -> now());
+    retries.schedule(
+        chunk, now() + Math.max(MIN_RETRY_SECONDS, Math.min(failing, MAX_RETRY_SECONDS)));
+  }
+
+  /** A replica stays scheduled until a scrub finds all its blobs intact. */
+  private Optional<ChunkId> nextRetry() {
+    Optional<ChunkId> next = retries.poll(now(), 1).stream().findFirst();
+    next.ifPresent(this::retryLater);
+    return next;
   }
 
   private void onChange(ChunkId chunk) {
@@ -282,7 +313,7 @@ public final class Scrubber {
 
   private Set<ChunkId> damagedReplicas() {
     Set<ChunkId> damaged = new HashSet<>(damagedSpans.keySet());
-    damagedBlobs.forEach(value -> damaged.add(value.chunk()));
+    damaged.addAll(failingSince.keySet());
     local.damaged().forEach(replica -> damaged.add(replica.info().id()));
     return damaged;
   }
@@ -292,12 +323,23 @@ public final class Scrubber {
     isReading = true;
     lastScrubbed = now();
     requested.remove(chunk);
-    switch (new ReplicaScrub(replica, resources).run()) {
-      case DONE -> log.done(chunk, now());
+    ReplicaScrub scrub = new ReplicaScrub(replica, resources);
+    switch (scrub.run()) {
+      case DONE -> onScrubbed(chunk, scrub);
       case FAILED -> log.failed(chunk, now());
       case POSTPONED -> requested.add(chunk);
     }
     isReading = false;
+  }
+
+  private void onScrubbed(ChunkId chunk, ReplicaScrub scrub) {
+    log.done(chunk, now());
+    // Compaction may have removed the entry of a damaged blob.
+    damagedBlobs.removeIf(value -> value.chunk().equals(chunk) && !scrub.hasBlob(value.name()));
+    if (damagedBlobs.stream().noneMatch(value -> value.chunk().equals(chunk))) {
+      failingSince.remove(chunk);
+      retries.remove(chunk);
+    }
   }
 
   /** Checks the files whose contents are also held in memory, and rewrites damaged ones. */

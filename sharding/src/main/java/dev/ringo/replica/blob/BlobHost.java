@@ -504,6 +504,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   }
 
   private void completeCheck(Check check, State state) {
+    if (state == State.DAMAGED) {
+      files.onRepairFailed(check.chunk());
+    }
     Checking done = checking.remove(new PullQueue.Key(check.chunk(), check.value().name()));
     Checked reply = new Checked(check.chunk(), check.value().name(), state);
     done.requesters().forEach(requester -> requester.tell(reply));

@@ -10,6 +10,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.Placeholder;
@@ -24,8 +25,11 @@ import dev.ringo.model.ScanResult;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
+import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.request.object.Content;
@@ -41,6 +45,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -85,18 +90,23 @@ final class ReplicaRewriteTest {
 
   /** Returns a bucket whose first chunk has only dead values. */
   private static DomainName fill(ActorSystem<?> system, String name) throws Exception {
+    return fill(system, name, PUTS, VALUE_BYTES);
+  }
+
+  private static DomainName fill(ActorSystem<?> system, String name, int puts, int valueBytes)
+      throws Exception {
     ObjectStore store = Services.of(system).objects().within(AWAIT_TIMEOUT);
     await(store.buckets().create(DomainName.of(name), List.of()));
     Bucket bucket = await(store.buckets().find(DomainName.of(name)));
-    for (int i = 0; i <= PUTS; i++) {
-      if (i == PUTS) {
+    for (int i = 0; i <= puts; i++) {
+      if (i == puts) {
         closed(system, bucket.name());
       }
       await(
           store.put(
               bucket,
               "key",
-              Content.of(new byte[VALUE_BYTES]),
+              Content.of(new byte[valueBytes]),
               Metadata.NONE,
               WriteOptions.DEFAULT));
     }
@@ -196,6 +206,68 @@ final class ReplicaRewriteTest {
     BitSet dead = compact(cluster.system(0), bucket);
     assertThat(compact(cluster.system(1), bucket)).isEqualTo(dead);
     assertRepaired(cluster.system(1), bucket, dead.nextSetBit(0), false);
+  }
+
+  @Test
+  void aHistoryIsReadWithoutItsValues() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "heads", 1, 30_000);
+    for (int node = 0; node < 2; node++) {
+      closed(cluster.system(node), bucket);
+      try (FileChannel file =
+          FileChannel.open(directoryOf(node, bucket).resolve("data"), StandardOpenOption.WRITE)) {
+        Disk.writeAll(file, 15_000, ByteBuffer.wrap(KEY));
+      }
+    }
+    assertThat(new KeyHistories(Services.of(cluster.system(0)).reads(), bucket).of(KEY))
+        .map(ObjectEntry::length)
+        .containsExactly(30_000L, 30_000L);
+  }
+
+  @Test
+  void aHistoryOfSeveralPagesIsComplete() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "pages", 70, 4_000);
+    List<Long> counts = new ArrayList<>();
+    new KeyHistories(Services.of(cluster.system(0)).reads(), bucket)
+        .forEach(
+            List.of(LocalCluster.bytes("later"), KEY),
+            (key, history) -> counts.add(history.count()));
+    assertThat(counts).containsExactly(71L, 0L);
+  }
+
+  private static Path directoryOf(int node, DomainName bucket) {
+    return FileJournal.directory(cluster.system(node))
+        .resolve(ChunkId.of(0, bucket).directoryName());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailedRepairOfABlobIsRetriedUntilItSucceedsOrIsObsolete(boolean compacts) throws Exception {
+    ActorSystem<?> system = cluster.system(0);
+    DomainName bucket = fill(system, "blob-" + compacts, 1, 300_000);
+    PublishedReplica replica = closed(system, bucket);
+    closed(cluster.system(1), bucket);
+    int index = replica.stored().indexesOf(KEY, replica.seal()).findFirst().orElseThrow();
+    BlobRef blob = replica.stored().entryAt(index).blobRef().orElseThrow();
+    Path own = directoryOf(0, bucket).resolve(blob.name());
+    Path other = directoryOf(1, bucket).resolve(blob.name());
+    Files.delete(own);
+    Path hidden = Files.move(other, root.resolve(blob.name()));
+    LocalReplicaInventory local = Services.of(system).local();
+
+    local
+        .blobs()
+        .orElseThrow()
+        .host()
+        .tell(new BlobHost.Check(replica.info().id(), blob, system.ignoreRef()));
+    eventually(() -> assertThat(local.health().report(List.of(replica)).damaged()).isOne());
+    if (compacts) {
+      compact(system, bucket);
+    } else {
+      Files.move(hidden, other);
+    }
+
+    eventually(() -> assertThat(local.health().report(List.of(replica)).damaged()).isZero());
+    assertThat(Files.exists(own)).isNotEqualTo(compacts);
   }
 
   @Test
