@@ -8,7 +8,6 @@ import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.journal.FileSnapshots;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
@@ -17,6 +16,7 @@ import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.EpochRuns;
@@ -355,21 +355,11 @@ public final class Scrubber {
 
   private void checkTable(ChunkId chunk) {
     String id = TableReplica.persistenceIdOf(chunk).id();
-    String damage = "";
-    try {
-      FileCheck.Part events = FileCheck.part(member.system(), id, 0, Integer.MAX_VALUE);
-      events.patches().forEach(patch -> ReplicaScrub.repair(member, health, id, id, patch));
-      FileCheck.Part snapshot = FileSnapshots.check(member.system(), id);
-      if (!events.damaged().isEmpty() || !snapshot.damaged().isEmpty()) {
-        damage = "a part is damaged";
-      }
-      long bytes = events.next() + snapshot.next();
-      LockSupport.parkNanos(bytes * IDLE_DELAY.toNanos() / resources.bytesPerSecond());
-    } catch (IOException e) {
-      damage = e.toString();
-    }
-    if (!damage.isEmpty() && local.replicaOf(chunk).isPresent()) {
-      LOG.warn("rewriting {} from memory: {}", id, damage);
+    TableFileCheck.Result files = TableFileCheck.read(member.system(), chunk);
+    files.patches().forEach(patch -> ReplicaScrub.repair(member, health, id, id, patch));
+    LockSupport.parkNanos(files.bytes() * IDLE_DELAY.toNanos() / resources.bytesPerSecond());
+    if (!files.isIntact() && local.replicaOf(chunk).isPresent()) {
+      LOG.warn("rewriting {} from memory: a file is damaged or unreadable", id);
       host.tell(new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE));
     }
   }

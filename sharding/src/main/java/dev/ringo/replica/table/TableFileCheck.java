@@ -8,20 +8,25 @@ import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.Patch;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** Tells other nodes whether this node could restart from its files of a table's partition. */
+/** Checks whether a node could restart from its files of a table's partition. */
 public final class TableFileCheck {
   private static final String NAME = "ringo-table-file-check";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   record Check(ChunkId chunk, ActorRef<Boolean> replyTo) implements ControlMessage {}
+
+  /** The outcome of reading some bytes, with the patches that would correct damaged frames. */
+  public record Result(boolean isIntact, List<Patch> patches, long bytes) {}
 
   private TableFileCheck() {}
 
@@ -34,7 +39,7 @@ public final class TableFileCheck {
     Behavior<Check> behavior =
         Behaviors.receiveMessage(
             check -> {
-              boolean isIntact = isIntact(system, TableReplica.persistenceIdOf(check.chunk()).id());
+              boolean isIntact = read(system, check.chunk()).isIntact();
               if (!isIntact) {
                 rewrite.accept(check.chunk());
               }
@@ -44,13 +49,17 @@ public final class TableFileCheck {
     PermanentActor.start(system, behavior, NAME, DispatcherSelector.blocking());
   }
 
-  private static boolean isIntact(ActorSystem<?> system, String id) {
+  /** Reads this node's log and snapshot of a partition. Blocks. */
+  public static Result read(ActorSystem<?> system, ChunkId chunk) {
+    String id = TableReplica.persistenceIdOf(chunk).id();
     try {
-      return FileCheck.part(system, id, 0, Integer.MAX_VALUE).damaged().isEmpty()
-          && FileSnapshots.check(system, id).damaged().isEmpty();
+      FileCheck.Part events = FileCheck.part(system, id, 0, Integer.MAX_VALUE);
+      FileCheck.Part snapshot = FileSnapshots.check(system, id);
+      boolean isIntact = events.damaged().isEmpty() && snapshot.damaged().isEmpty();
+      return new Result(isIntact, events.patches(), events.next() + snapshot.next());
     } catch (IOException e) {
       system.log().warn("Could not check the files of {}: {}", id, e.toString());
-      return false;
+      return new Result(false, List.of(), 0);
     }
   }
 
