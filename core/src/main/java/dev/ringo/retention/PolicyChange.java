@@ -38,7 +38,9 @@ public sealed interface PolicyChange {
   static boolean mayWeaken(PolicyChange change) {
     return change instanceof Hold hold
         ? !hold.isHeld()
-        : !(change instanceof SetFlag || change instanceof AdvanceFence);
+        : !(change instanceof SetFlag
+            || change instanceof AdvanceFence
+            || change instanceof MarkRestored);
   }
 
   /**
@@ -99,7 +101,8 @@ public sealed interface PolicyChange {
     public RetentionPolicy applyTo(RetentionPolicy policy) {
       RetentionPolicy.Locks locks = policy.locks();
       return policy.withLocks(
-          new RetentionPolicy.Locks(until, locks.complianceEnd(), locks.heldKeys()));
+          new RetentionPolicy.Locks(
+              until, locks.complianceEnd(), locks.heldKeys(), locks.restoredChunks()));
     }
   }
 
@@ -110,7 +113,8 @@ public sealed interface PolicyChange {
     public RetentionPolicy applyTo(RetentionPolicy policy) {
       RetentionPolicy.Locks locks = policy.locks();
       return policy.withLocks(
-          new RetentionPolicy.Locks(locks.governanceEnd(), until, locks.heldKeys()));
+          new RetentionPolicy.Locks(
+              locks.governanceEnd(), until, locks.heldKeys(), locks.restoredChunks()));
     }
   }
 
@@ -123,7 +127,8 @@ public sealed interface PolicyChange {
       PSortedSet<String> keys =
           isHeld ? locks.heldKeys().plus(latin1) : locks.heldKeys().minus(latin1);
       return policy.withLocks(
-          new RetentionPolicy.Locks(locks.governanceEnd(), locks.complianceEnd(), keys));
+          new RetentionPolicy.Locks(
+              locks.governanceEnd(), locks.complianceEnd(), keys, locks.restoredChunks()));
     }
   }
 
@@ -142,6 +147,19 @@ public sealed interface PolicyChange {
     @Override
     public RetentionPolicy applyTo(RetentionPolicy policy) {
       return policy.withFence(policy.fence().atLeast(minimum));
+    }
+  }
+
+  /** Records that the first chunks are sealed, and have only restored entries. */
+  @CodecTag(16)
+  record MarkRestored(long chunks) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      RetentionPolicy.Locks locks = policy.locks();
+      long restored = Math.max(chunks, locks.restoredChunks());
+      return policy.withLocks(
+          new RetentionPolicy.Locks(
+              locks.governanceEnd(), locks.complianceEnd(), locks.heldKeys(), restored));
     }
   }
 

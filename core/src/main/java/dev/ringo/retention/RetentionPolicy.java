@@ -31,9 +31,14 @@ public record RetentionPolicy(
    *
    * @param governanceEnd the end of the lock that can be lifted
    * @param heldKeys the keys under a legal hold, as Latin-1 strings
+   * @param restoredChunks the number of leading chunks that are known to have only restored entries
    */
-  public record Locks(Instant governanceEnd, Instant complianceEnd, PSortedSet<String> heldKeys) {
-    static final Locks NONE = new Locks(Instant.EPOCH, Instant.EPOCH, TreePSet.empty());
+  public record Locks(
+      Instant governanceEnd,
+      Instant complianceEnd,
+      PSortedSet<String> heldKeys,
+      long restoredChunks) {
+    static final Locks NONE = new Locks(Instant.EPOCH, Instant.EPOCH, TreePSet.empty(), 0);
   }
 
   /** The default policy: nothing expires, and anything may be removed. */

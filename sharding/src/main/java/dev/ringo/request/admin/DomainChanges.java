@@ -69,6 +69,9 @@ public record DomainChanges(
               Failure.Reason.INVALID,
               "a compliance lock must end within %s years, because it can never be shortened"
                   .formatted(PolicyChange.MAX_COMPLIANCE_YEARS)));
+    } else if (changes.stream().anyMatch(PolicyChange.MarkRestored.class::isInstance)) {
+      return Optional.of(
+          new Failure(Failure.Reason.INVALID, "only Ringo marks chunks as restored"));
     }
     return Optional.of(RetentionPolicy.NONE.check(changes))
         .filter(decision -> decision != Decision.DONE)

@@ -20,6 +20,7 @@ import dev.ringo.model.ScanResult.Page;
 import dev.ringo.request.read.DomainInfos;
 import dev.ringo.request.read.Reads;
 import dev.ringo.request.scan.ScanRequests;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,7 +168,7 @@ public final class RestoreGuard {
 
   private CompletionStage<Void> checkAfter(DomainName domain, CompletionStage<Void> previous) {
     return Objects.requireNonNullElse(previous, completedFuture(null))
-        .handle((done, failure) -> unchecked.get(domain, any -> Scan.of(ScanCursor.START)))
+        .handle((done, failure) -> uncheckedIn(domain))
         .thenComposeAsync(
             rest -> requireOnlyRestored(domain, rest), member.system().executionContext())
         .whenComplete(
@@ -180,6 +181,29 @@ public final class RestoreGuard {
             });
   }
 
+  /** Continues after this member's last check, or after the chunks that any member has checked. */
+  private Scan uncheckedIn(DomainName domain) {
+    ScanCursor recorded = new ScanCursor(restoredChunks(domain), 1);
+    Scan own = unchecked.getIfPresent(domain);
+    return own != null && own.from().compareTo(recorded) > 0 ? own : Scan.of(recorded);
+  }
+
+  private long restoredChunks(DomainName domain) {
+    return member.catalog().policy(domain).locks().restoredChunks();
+  }
+
+  /** If the metadata log fails to record the chunks, they are only read again. */
+  private CompletionStage<Page> markChecked(DomainName domain, Page page) {
+    unchecked.put(domain, page.later());
+    long chunks = page.later().from().chunk();
+    return chunks <= restoredChunks(domain)
+        ? completedFuture(page)
+        : member
+            .catalog()
+            .changePolicy(domain, List.of(new PolicyChange.MarkRestored(chunks)), TIMEOUT)
+            .thenApply(any -> page);
+  }
+
   /** Reads every entry once, because a scan by time would miss a put if a clock was wrong. */
   private CompletionStage<Void> requireOnlyRestored(DomainName domain, Scan scan) {
     return read(domain, scan, from(0))
@@ -189,11 +213,13 @@ public final class RestoreGuard {
                   .anyMatch(it -> it.value().arrival().filter(Arrival::isRestored).isEmpty())) {
                 throw new ReadException(IN_USE);
               }
-              unchecked.put(domain, page.later());
-              return page.more().isEmpty()
-                  ? completedFuture(null)
-                  : requireOnlyRestored(domain, page.more().get());
-            });
+              return markChecked(domain, page);
+            })
+        .thenCompose(
+            page ->
+                page.more().isEmpty()
+                    ? completedFuture(null)
+                    : requireOnlyRestored(domain, page.more().get()));
   }
 
   private CompletionStage<UsedIds> usedIds(DomainName domain, long chunk, long second) {

@@ -16,6 +16,7 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.CreateOptions;
@@ -151,6 +152,28 @@ final class ChunksTest {
     await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
 
     assertThat(restore(0, domain)).asString().contains("locked and in use");
+  }
+
+  @Test
+  void noMemberReadsTheRestoredChunksThatAnotherHasChecked() throws Exception {
+    DomainName checked = cluster.create("checked-restore", CREATE);
+    PolicyChange lock = PolicyChange.lock(Instant.now().plusSeconds(3_600));
+    await(cluster.client(0).changePolicy(checked, List.of(lock), AWAIT_TIMEOUT));
+    restoreChunks(checked);
+    Catalog catalog = Services.of(cluster.system(1)).member().catalog();
+    assertThat(await(catalog.sync(AWAIT_TIMEOUT))).isTrue();
+    assertThat(catalog.policy(checked).locks().restoredChunks()).isPositive();
+
+    // A member that read the first chunk would find this put.
+    DomainName skipped = cluster.create("skipped-restore", CREATE);
+    put(0, skipped, "k", value(1, 10));
+    restoreChunks(skipped);
+    List<PolicyChange> forged = List.of(lock, new PolicyChange.MarkRestored(1));
+    assertThat(await(cluster.client(0).changePolicy(skipped, forged, AWAIT_TIMEOUT)))
+        .asString()
+        .contains("only Ringo");
+    await(catalog.changePolicy(skipped, forged, AWAIT_TIMEOUT));
+    assertThat(restore(2, skipped)).isInstanceOf(Stored.class);
   }
 
   private static void putWithOldId(ChunkId newest) {
