@@ -138,6 +138,17 @@ class FileTest(unittest.TestCase):
             self.write(event(journal(), self.external(b"", name)))
             self.assertEqual(([], 1), self.read())
 
+    def test_a_replica_that_vanishes_is_reported_and_the_later_ones_are_read(self) -> None:
+        for name in "abcd":
+            self.write(event(journal(), frame(name.encode(), b"")))
+            os.renames(self.data, os.path.join(self.directory, f"rdomain-{name}", "data"))
+        told: List[str] = []
+        reader = ringo_reader(self.directory, damaged=told.append)
+        self.assertEqual(b"a", next(reader).key)
+        shutil.rmtree(os.path.join(self.directory, "rdomain-b"))
+        os.truncate(os.path.join(self.directory, "rdomain-c", "data"), len(journal()))
+        self.assertEqual(([b"d"], 2), ([entry.key for entry in reader], len(told)))
+
     def test_a_node_directory_of_another_format_is_refused(self) -> None:
         self.write(event(journal(), frame(b"a", b"1")))
         os.renames(self.data, os.path.join(self.directory, "rdomain-0", "data"))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import http.client
 import json
@@ -255,6 +256,13 @@ def _data_files(directory: str, domain: Optional[Name]) -> List[str]:
     return [os.path.join(directory, name, "data") for name in names]
 
 
+def _size_of(path: str) -> int:
+    try:
+        return os.path.getsize(path)
+    except FileNotFoundError:
+        return 0
+
+
 def ringo_reader(
     source: Union[str, os.PathLike[str], Readable],
     *,
@@ -270,8 +278,8 @@ def ringo_reader(
     :param source: a data file, a replica directory, a node directory, or an HTTP stream of entries
         (:meth:`Ringo.open_entries`, ``urllib.request.urlopen``)
     :param domain: in a node directory, read only this domain's chunks, in order (the first 100,000)
-    :param damaged: called with a description of each corrupt region that is skipped. Without it, :class:`Damaged` is
-        raised after all intact entries have been returned.
+    :param damaged: called with a description of each corrupt region or vanished replica that is skipped. Without it,
+        :class:`Damaged` is raised after all intact entries have been returned.
     :raises CutOff: the stream is incomplete; with ``next`` to resume from
     :raises Damaged: a file is corrupt (see ``damaged``), or a stream is (raised immediately)
     :raises OSError: a file cannot be read, or a node directory has another format
@@ -284,12 +292,23 @@ def ringo_reader(
         return
     path = os.fspath(source)
     locations: List[str] = []
-    for name in _data_files(path, domain) if os.path.isdir(path) else [path]:
-        file = _DataFile(name, damaged or locations.append)
+    report = damaged or locations.append
+    names = _data_files(path, domain) if os.path.isdir(path) else [path]
+    for name, listed_size in [(name, _size_of(name)) for name in names]:
+        is_empty = True
         try:
-            yield from file.entries()
-        finally:
-            file.close()
+            file = _DataFile(name, report)
+        except FileNotFoundError:
+            if name == path:
+                raise
+        else:
+            with contextlib.closing(file):
+                for entry in file.entries():
+                    is_empty = False
+                    yield entry
+        # A node empties the file of a replica that it drops, and deletes it later.
+        if is_empty and _size_of(name) < listed_size:
+            report(f"{name} was moved or removed during the read")
     if locations:
         raise Damaged(locations)
 

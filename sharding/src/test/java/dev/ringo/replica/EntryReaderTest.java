@@ -116,6 +116,23 @@ final class EntryReaderTest {
   }
 
   @Test
+  void aReplicaThatVanishesIsReportedAndTheLaterOnesAreRead() throws IOException {
+    WrittenChunk moved = WrittenChunk.create(system, "moved", 0);
+    moved.append(0, "a");
+    WrittenChunk emptied = WrittenChunk.create(system, "moved", 1);
+    emptied.append(0, "a");
+    WrittenChunk.create(system, "moved", 2).append(0, "b");
+    try (EntryReader reader =
+        EntryReader.ofDomain(directory, DomainName.of("moved"), damage::add)) {
+      erase(emptied);
+      Files.delete(moved.in(directory).resolve("data"));
+      assertThat(reader.next()).isTrue();
+      assertThat(text(reader.entry())).isEqualTo("b");
+    }
+    assertThat(damage).hasSize(2).allMatch(it -> it.endsWith("moved or removed during the read"));
+  }
+
+  @Test
   void theValuesOfAReplicaAreOnlyKnownIfItsLastEventIsComplete() throws IOException {
     WrittenChunk chunk = WrittenChunk.create(system, "values", 0);
     BlobRef first = value(1);

@@ -77,6 +77,9 @@ public final class EntryReader implements AutoCloseable {
   /** The directories of the replicas that are still to be read, by the numbers of their chunks. */
   private final Iterator<Map.Entry<Long, Path>> replicas;
 
+  /** The replicas whose files named their chunk when they were listed. A drop empties them. */
+  private final Set<Path> named;
+
   private final Consumer<String> damaged;
   private ChunkFile chunk;
   private long number;
@@ -92,7 +95,8 @@ public final class EntryReader implements AutoCloseable {
   private long damageCount;
   private List<Gap> gaps = new ArrayList<>();
 
-  private EntryReader(Map<Long, Path> replicas, Consumer<String> damaged) {
+  private EntryReader(Map<Long, Path> replicas, Set<Path> named, Consumer<String> damaged) {
+    this.named = named;
     this.replicas = replicas.entrySet().iterator();
     this.damaged = damaged;
   }
@@ -100,22 +104,24 @@ public final class EntryReader implements AutoCloseable {
   /**
    * Returns a reader of all chunks of a domain that a node has replicas of, in their order.
    *
-   * @param damaged receives a message for each damaged location
+   * @param damaged receives a message for each damaged location, and each replica that has vanished
    */
   public static EntryReader ofDomain(
       Path nodeDirectory, DomainName domain, Consumer<String> damaged) throws IOException {
     TreeMap<Long, Path> replicas = new TreeMap<>();
+    Set<Path> named = new HashSet<>();
     for (Path replica : ChunkFile.in(nodeDirectory)) {
-      numberIn(domain, replica).ifPresent(found -> replicas.put(found, replica));
+      Optional<ChunkInfo> info = ChunkFile.infoOf(replica);
+      info.ifPresent(any -> named.add(replica));
+      numberIn(domain, replica, info).ifPresent(found -> replicas.put(found, replica));
     }
     if (replicas.isEmpty()) {
       throw new NoSuchFileException(nodeDirectory + " has no replica of " + domain);
     }
-    return new EntryReader(replicas, damaged);
+    return new EntryReader(replicas, named, damaged);
   }
 
-  private static OptionalLong numberIn(DomainName domain, Path replica) throws IOException {
-    Optional<ChunkInfo> info = ChunkFile.infoOf(replica);
+  private static OptionalLong numberIn(DomainName domain, Path replica, Optional<ChunkInfo> info) {
     if (info.isPresent()) {
       ChunkInfo known = info.get();
       return known.domain().baseName().equals(domain)
@@ -129,7 +135,7 @@ public final class EntryReader implements AutoCloseable {
 
   /** Returns a reader of one replica, which closes the replica's file when it is closed. */
   public static EntryReader of(ChunkFile chunk, Consumer<String> damaged) {
-    EntryReader reader = new EntryReader(Map.of(), damaged);
+    EntryReader reader = new EntryReader(Map.of(), Set.of(), damaged);
     reader.begin(chunk, chunk.info().map(ChunkInfo::number).orElse(UNKNOWN));
     return reader;
   }
@@ -220,7 +226,17 @@ public final class EntryReader implements AutoCloseable {
       return false;
     }
     Map.Entry<Long, Path> next = replicas.next();
-    begin(ChunkFile.read(next.getValue(), read -> {}), next.getKey());
+    boolean isDropped;
+    try {
+      begin(ChunkFile.read(next.getValue(), read -> {}), next.getKey());
+      isDropped = chunk.info().isEmpty() && named.contains(next.getValue());
+    } catch (NoSuchFileException e) {
+      isDropped = true;
+    }
+    if (isDropped) {
+      damageCount++;
+      damaged.accept("chunk " + next.getKey() + " was moved or removed during the read");
+    }
     return true;
   }
 

@@ -209,7 +209,7 @@ public final class ReadCommands {
       }
     }
     if (damaged.get() > 0) {
-      throw CommandFailure.failed("found damage in " + damaged + " locations");
+      throw CommandFailure.failed("found damage or gaps in " + damaged + " locations");
     }
   }
 
