@@ -45,6 +45,9 @@ record TransportSettings(
           "akka.remote.artery.transport",
           "'" + remoting + "': with ringo.tls.directory it has to be tls-tcp");
     }
+    if (certificates.isPresent()) {
+      requireProxy(config, ownHost);
+    }
     String bindHost =
         proxy(config)
             .map(InetSocketAddress::getHostString)
@@ -53,11 +56,29 @@ record TransportSettings(
         transport.getBoolean("enabled") && (certificates.isPresent() || remoting.equals("tcp")),
         // Tests simulate a broken network in Akka's remoting only.
         !config.getBoolean("akka.remote.artery.advanced.test-mode"),
-        bindHost.isEmpty() || bindHost.startsWith("<") ? ownHost : bindHost,
+        hostOr(bindHost, ownHost),
         upTo(MAX_PORT, transport, "port"),
         threads(config, 1),
         Math.toIntExact(config.getBytes("akka.remote.artery.advanced.maximum-frame-size")),
         certificates);
+  }
+
+  private static String hostOr(String bindHost, String ownHost) {
+    return bindHost.isEmpty() || bindHost.startsWith("<") ? ownHost : bindHost;
+  }
+
+  /** Fails if other hosts can bypass the {@link RemotingProxy}. Only a fixed port can have one. */
+  static void requireProxy(Config config, String ownHost) {
+    Config artery = config.getConfig("akka.remote.artery");
+    InetSocketAddress bound =
+        new InetSocketAddress(hostOr(artery.getString("bind.hostname"), ownHost), 0);
+    if (artery.getInt("canonical.port") != 0
+        && (bound.isUnresolved() || !bound.getAddress().isLoopbackAddress())) {
+      throw new ConfigException.BadValue(
+          "ringo.tls.proxy",
+          "peers without a certificate could exhaust the heap: set it to this member's HOST:PORT,"
+              + " and akka.remote.artery.bind to { hostname = \"127.0.0.1\", port = 0 }");
+    }
   }
 
   /** Returns the unresolved address of the {@link RemotingProxy}; empty if there is none. */

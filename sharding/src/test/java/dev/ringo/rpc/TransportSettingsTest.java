@@ -37,4 +37,18 @@ class TransportSettingsTest {
         .hasMessageContaining("ringo.transport.threads")
         .hasMessageContaining("0 to 64");
   }
+
+  @Test
+  void withTlsOtherHostsReachRemotingOnlyThroughTheProxy() {
+    Config direct =
+        ConfigFactory.parseString("akka.remote.artery.canonical.port = 25530")
+            .withFallback(ConfigFactory.load());
+    assertThatThrownBy(() -> TransportSettings.requireProxy(direct, "10.1.2.3"))
+        .hasMessageContaining("ringo.tls.proxy");
+    TransportSettings.requireProxy(direct, "127.0.0.1");
+    TransportSettings.requireProxy(
+        ConfigFactory.parseString("akka.remote.artery.bind.hostname = 127.0.0.1")
+            .withFallback(direct),
+        "10.1.2.3");
+  }
 }
