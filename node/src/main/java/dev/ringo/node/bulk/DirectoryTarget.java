@@ -8,13 +8,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -49,6 +50,7 @@ final class DirectoryTarget implements ExportTarget {
   private static final int MAX_STAGED = 256;
 
   private final Path directory;
+  private final ConfinedDirectory confined;
   private final boolean isTable;
   private final boolean allVersions;
   private final StateFile stateFile;
@@ -62,6 +64,7 @@ final class DirectoryTarget implements ExportTarget {
 
   DirectoryTarget(Path directory, boolean isTable, boolean allVersions, StateFile stateFile) {
     this.directory = directory;
+    this.confined = new ConfinedDirectory(directory);
     this.isTable = isTable;
     this.allVersions = allVersions;
     this.stateFile = stateFile;
@@ -105,7 +108,7 @@ final class DirectoryTarget implements ExportTarget {
 
   private void undo(Written written) throws IOException {
     Path file = pathOf(written.file());
-    Files.deleteIfExists(file);
+    confined.deleteIfExists(file);
     // The deletion must be durable before its record is removed.
     added.add(file);
     if (added.size() >= MAX_ADDED) {
@@ -132,7 +135,8 @@ final class DirectoryTarget implements ExportTarget {
     }
     if (!isTable) {
       // The id of a table's entry is its version, and has no time.
-      Files.setLastModifiedTime(part, timeOf(entry));
+      Files.getFileAttributeView(part, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+          .setTimes(timeOf(entry), null, null);
     }
     if (!FileMetadata.isExpressedBy(pathOf(name), entry.metadata())) {
       notices.add(METADATA_OMITTED);
@@ -164,6 +168,10 @@ final class DirectoryTarget implements ExportTarget {
 
   private Path pathOf(String name) throws IOException {
     return SymbolicLinks.confine(PlainNames.resolve(directory, name), directory);
+  }
+
+  private void createParentOf(String name) throws IOException {
+    confined.createDirectories(pathOf(name).getParent(), part(MAX_STAGED));
   }
 
   /** The file system may ignore case. */
@@ -214,8 +222,26 @@ final class DirectoryTarget implements ExportTarget {
 
   private Path move(Path part, String name) throws IOException {
     Path file = pathOf(name);
-    if (allVersions || !Files.exists(file)) {
-      return Files.move(part, file);
+    if (isPresent(file)) {
+      checkReplacement(file, name, part);
+    }
+    confined.move(part, file);
+    return file;
+  }
+
+  /** Unlike {@link Files#exists}, fails for a path that is too long. */
+  private static boolean isPresent(Path file) throws IOException {
+    try {
+      file.getFileSystem().provider().checkAccess(file);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  private void checkReplacement(Path file, String name, Path part) throws IOException {
+    if (allVersions) {
+      throw new FileAlreadyExistsException(file.toString());
     } else if (mayBeAlias(name, part)) {
       throw CommandFailure.failed(
           file
@@ -223,7 +249,6 @@ final class DirectoryTarget implements ExportTarget {
               + " names: export to another TARGET with --all-versions");
     }
     notices.add("only the newest value of each key is kept; --all-versions writes all");
-    return Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Of the systems that can ignore case, only macOS reveals a file's own spelling. */
@@ -258,7 +283,7 @@ final class DirectoryTarget implements ExportTarget {
       // Of the keys "a" and "a/b", only the first can have its path.
       name = PlainNames.escaped(key);
     }
-    Files.createDirectories(pathOf(name).getParent());
+    createParentOf(name);
     return name;
   }
 
@@ -266,11 +291,11 @@ final class DirectoryTarget implements ExportTarget {
   private String free(byte[] key) throws IOException {
     String name = FileNames.of(key);
     try {
-      Files.createDirectories(pathOf(name).getParent());
+      createParentOf(name);
     } catch (FileSystemException e) {
       // A directory cannot be where a file is.
       name = FileNames.flat(key);
-      Files.createDirectories(pathOf(name).getParent());
+      createParentOf(name);
     }
     if (!isTaken(name)) {
       return name;
@@ -340,7 +365,7 @@ final class DirectoryTarget implements ExportTarget {
 
   @Override
   public void close() throws IOException {
-    for (int i = 0; i < MAX_STAGED; i++) {
+    for (int i = 0; i <= MAX_STAGED; i++) {
       Files.deleteIfExists(part(i));
     }
   }

@@ -29,7 +29,7 @@ final class SymbolicLinks {
     return file;
   }
 
-  private static CommandFailure refusal(Path link) {
+  static CommandFailure refusal(Path link) {
     return CommandFailure.failed(
         link + " is a symbolic link, which is not followed: remove it, or choose another path");
   }
