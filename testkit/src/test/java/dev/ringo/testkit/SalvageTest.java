@@ -14,6 +14,7 @@ import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.EraseResult;
@@ -27,15 +28,20 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.table.TableReplica;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.object.Content;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.log.TableFile;
 import dev.ringo.testkit.harness.Directories;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -341,6 +347,10 @@ final class SalvageTest {
       assertThat(names()).doesNotContain(DELETED);
     }
 
+    deleteAPartition(one);
+    assertThat(salvage(one, "--only", "table"))
+        .as("a partition is missing")
+        .isEqualTo(ExitCode.FAILED);
     Directories.delete(ChunkFile.of(stale, EVENTS, 0));
     assertThat(salvage(stale, one, "--only", "events", "--as", "partial"))
         .as("the first chunk is missing")
@@ -357,28 +367,25 @@ final class SalvageTest {
   void anErasedRetryStaysErasedAndLostErasuresAreReported() throws IOException {
     start(1);
     put("erased", "secret");
+    put("shared", "secret");
     Path before = stopAndCopy(0, "before");
     cluster.restart(0);
     put("retried", "secret");
     erase("erased");
+    put("unshared", "secret");
+    eraseFirstVersion("unshared");
+    eraseFirstVersion("shared");
     Path lost = rollBackTo(before);
     // The directory's metadata log replaces these files.
     Files.writeString(lost.resolve("erased"), "damaged line\n");
     Files.writeString(lost.resolve("catalog"), "damaged line\n");
     put("retried", "secret");
-    assertThat(
-            await(
-                cluster
-                    .client(via)
-                    .eraseVersion(
-                        EVENTS,
-                        "retried".getBytes(UTF_8),
-                        versions("retried").get(0).id(),
-                        TIMEOUT)))
-        .isInstanceOf(EraseResult.Erased.class);
+    eraseFirstVersion("retried");
 
     assertThat(salvage(lost)).as("the cluster lacks an erasure").isEqualTo(ExitCode.FAILED);
     erase("erased");
+    assertThat(salvage(lost)).as("it has an erased version").isEqualTo(ExitCode.FAILED);
+    eraseFirstVersion("shared");
     assertThat(salvage(lost)).isEqualTo(ExitCode.CONFLICT);
     assertThat(entries("events")).isEmpty();
   }
@@ -430,14 +437,46 @@ final class SalvageTest {
   @Test
   void aCompactedVersionThatTheDirectoryHasOverwrittenIsNoConflict() throws IOException {
     start(1, "ringo.compaction.delay=2s", "ringo.compaction.seal-garbage=250000");
+    upload("later");
+    upload("object");
     putObject("object", LARGE);
     putObject("object", "2");
     Path copy = stopAndCopy(0, "copy");
+    deleteAPartition(copy);
     cluster.restart(0);
+    deleteObject("later");
     awaitCompaction();
 
     assertThat(salvage(copy)).isZero();
     assertThat(entries("bucket")).containsExactly("object=2");
+    assertThat(salvage(copy, "--only", "bucket", "--as", "copy")).isZero();
+    assertThat(entries("copy")).containsExactly("later=LARGE", "object=2");
+    try (EntryReader raw = EntryReader.ofDomain(directory(0), DomainName.of("copy"), it -> {})) {
+      while (raw.next()) {
+        if (Attributes.of(raw.entry().metadata()).kind() == EntryKind.PART) {
+          assertThat(raw.entry().key()).asString(UTF_8).isEqualTo("later");
+        }
+      }
+    }
+  }
+
+  private static void deleteAPartition(Path node) throws IOException {
+    for (File replica :
+        node.toFile().listFiles((in, name) -> TableReplica.chunkOf(name).isPresent())) {
+      ChunkInfo info = TableFile.read(replica.toPath()).log().info();
+      if (info.domain().equals(DomainName.of("table")) && info.number() == 0) {
+        Directories.delete(replica.toPath());
+      }
+    }
+  }
+
+  private void eraseFirstVersion(String key) {
+    assertThat(
+            await(
+                cluster
+                    .client(via)
+                    .eraseVersion(EVENTS, key.getBytes(UTF_8), versions(key).get(0).id(), TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
   }
 
   private static Path tailWithItsBlob(Path node) throws IOException {

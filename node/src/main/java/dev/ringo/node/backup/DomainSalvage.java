@@ -97,7 +97,7 @@ final class DomainSalvage {
 
   /** Imports the chunks' newest logs first, and then the entries that only other replicas have. */
   void run() throws IOException {
-    stored.refresh(key -> {});
+    stored.refresh((key, id) -> {});
     List<SalvagedChunk.Fork> forks = new ArrayList<>();
     for (List<Replica> replicas : chunks) {
       isDiscarded = replicas.stream().allMatch(Replica::isTail);
@@ -176,7 +176,7 @@ final class DomainSalvage {
           last.key());
     }
     for (Retries retries = new Retries(); ; ) {
-      stored.refresh(key -> {});
+      stored.refresh((key, id) -> {});
       missing = selectMissing(missing);
       try {
         send(missing, blob);
@@ -219,6 +219,8 @@ final class DomainSalvage {
       boolean mayAppend = mayAppend(entry, continued, overwritten);
       if (stored.contains(key, id) || (!mayAppend && stored.containsAlias(key, id))) {
         stored.markReached(key, described);
+        report.add(Outcome.PRESENT, key);
+      } else if (isObsoletePart(key, described, mayAppend)) {
         report.add(Outcome.PRESENT, key);
       } else if (!mayAppend) {
         report.add(isEndedInSource(entry) ? Outcome.PRESENT : Outcome.CONFLICTING, key);
@@ -270,24 +272,41 @@ final class DomainSalvage {
     return followsInLog || stored.isLaterThanNewest(key, described.origin());
   }
 
-  /** Whether the newest logs have ended a version themselves. The first call reads them all. */
-  private boolean isEndedInSource(Entry entry) throws IOException {
-    if (isDiscarded) {
+  /** Whether an entry is a part or the start of an upload that no object needs any more. */
+  private boolean isObsoletePart(byte[] key, ObjectEntry entry, boolean mayAppend)
+      throws IOException {
+    if (entry.kind() != EntryKind.PART && entry.kind() != EntryKind.UPLOAD) {
       return false;
     }
-    if (!hasMarkedEnded) {
+    markEnded();
+    return (!isDiscarded && stored.endedInSource().contains(key, entry))
+        || (!mayAppend && stored.endedInCluster().contains(key, entry));
+  }
+
+  /** Whether the newest logs have ended a version themselves. */
+  private boolean isEndedInSource(Entry entry) throws IOException {
+    markEnded();
+    return !isDiscarded && stored.isEnded(entry.key(), describe(entry), positionOf(entry));
+  }
+
+  /** Reads all of the newest logs, when one of them first needs it. */
+  private void markEnded() throws IOException {
+    if (!hasMarkedEnded && !isDiscarded) {
       for (List<Replica> replicas : chunks) {
         markEnded(replicas);
       }
       hasMarkedEnded = true;
     }
-    return stored.isEnded(entry.key(), describe(entry), positionOf(entry));
   }
 
   private void markEnded(List<Replica> replicas) throws IOException {
     try (SalvagedChunk chunk = new SalvagedChunk(replicas, damage -> {})) {
+      boolean takesAll = !target.isOriginal() && !replicas.stream().allMatch(Replica::isTail);
+      long lastFinal = takesAll ? Long.MAX_VALUE : chunk.committed();
       for (Optional<Entry> next = chunk.next(); next.isPresent(); next = chunk.next()) {
-        stored.markEndedBy(next.get().key(), describe(next.get()), positionOf(next.get()));
+        Entry entry = next.get();
+        stored.markEndedBy(entry.key(), describe(entry), positionOf(entry));
+        stored.endedInSource().add(entry.key(), describe(entry), entry.index() <= lastFinal);
       }
     }
   }
@@ -337,7 +356,7 @@ final class DomainSalvage {
       expected.merge(ByteBuffer.wrap(entry.key()), 1, Integer::sum);
     }
     stored.refresh(
-        key -> expected.computeIfPresent(ByteBuffer.wrap(key), (same, count) -> count - 1));
+        (key, id) -> expected.computeIfPresent(ByteBuffer.wrap(key), (same, count) -> count - 1));
     for (Entry entry : entries) {
       stored.markReached(entry.key(), describe(entry));
     }

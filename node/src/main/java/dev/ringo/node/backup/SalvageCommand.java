@@ -3,6 +3,7 @@ package dev.ringo.node.backup;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.HealthReply;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.SalvageReport.Outcome;
 import dev.ringo.node.backup.SalvageSource.Replica;
@@ -14,6 +15,7 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -76,6 +79,7 @@ public final class SalvageCommand implements Callable<Integer> {
 
   private final SalvageSource source = new SalvageSource();
   private boolean isIncomplete;
+  private boolean isSameCluster;
 
   @Override
   public Integer call() throws IOException {
@@ -106,7 +110,8 @@ public final class SalvageCommand implements Callable<Integer> {
       throw CommandFailure.notFound("the directories have no replica of " + only.get());
     }
     isIncomplete = !source.unreadable().isEmpty();
-    reportLostErasures();
+    isSameCluster = isSameCluster();
+    reportLostErasures(scratch);
     long conflicts = 0;
     for (List<Replica> replicas : datasets) {
       SalvageReport report = new SalvageReport(pathOf(replicas), SalvageCommand::printNotice);
@@ -144,7 +149,7 @@ public final class SalvageCommand implements Callable<Integer> {
   }
 
   /** Reports the erasures that a domain of the cluster lacks. Repeating them takes their keys. */
-  private void reportLostErasures() throws IOException {
+  private void reportLostErasures(Path scratch) throws IOException {
     Map<String, Long> known = clusterErasures().seconds();
     Map<DomainName, List<Erasure>> lost =
         source
@@ -158,12 +163,46 @@ public final class SalvageCommand implements Callable<Integer> {
           && info.isPresent()
           && Listing.ofName(gateway, path).has(describe(info.get(), path))) {
         long first = lost.get(domain).stream().mapToLong(Erasure::timeMillis).min().orElseThrow();
+        boolean mustRepeat = mayErase(lost.get(domain), info.get(), scratch);
+        String advice =
+            mustRepeat
+                ? "repeat them with 'ringo erase'"
+                : "it has none of their versions, but backups or other directories may";
         printNotice(
-            "%s: the cluster lacks %d erasures since %s: repeat them with 'ringo erase'"
-                .formatted(path, lost.get(domain).size(), Instant.ofEpochMilli(first)));
-        isIncomplete = true;
+            "%s: the cluster lacks %d erasures since %s: %s"
+                .formatted(path, lost.get(domain).size(), Instant.ofEpochMilli(first), advice));
+        isIncomplete |= mustRepeat;
       }
     }
+  }
+
+  /** Whether some erasures can be repeated: that of a version only if the cluster has it. */
+  private boolean mayErase(List<Erasure> lost, ChunkInfo info, Path scratch) throws IOException {
+    if (!lost.stream().allMatch(Erasure::isOfOneEntry)) {
+      return true;
+    }
+    ErasureLedger ledger = new ErasureLedger();
+    lost.forEach(it -> ledger.addErasures(Map.of(it.id(), it.upTo())));
+    String creation = Long.toHexString(info.creation());
+    AtomicBoolean isFound = new AtomicBoolean();
+    try (StoredIds stored =
+        new StoredIds(gateway, Paths.DOMAINS + "/" + pathOf(info.domain()), scratch)) {
+      stored.refresh(
+          (key, id) -> isFound.compareAndSet(false, ledger.mayBeErasedIn(creation, key, id)));
+      return isFound.get();
+    } catch (CommandFailure unreadable) {
+      return true;
+    }
+  }
+
+  /** Whether the cluster has, or has forgotten, a node that the directories know. */
+  private boolean isSameCluster() {
+    record Node(String node) {}
+
+    List<Node> nodes = new Retries().retry(() -> gateway.get(Paths.NODES).rows(Node[].class));
+    HealthReply health = new Retries().retry(() -> gateway.get(Paths.HEALTH).as(HealthReply.class));
+    return Stream.concat(nodes.stream().map(Node::node), health.losses().forgottenNodes().stream())
+        .anyMatch(name -> source.knows(NodeName.parse(name).id()));
   }
 
   private void salvage(List<Replica> replicas, Listing listing, SalvageReport report, Path scratch)
@@ -213,7 +252,7 @@ public final class SalvageCommand implements Callable<Integer> {
     if (absent > 0) {
       report.notice(absent + " chunks are in none of the directories");
       // A copy beside its original is usually partial.
-      isIncomplete |= !listing.has(original);
+      isIncomplete |= !listing.has(original) || (info.isTable() && !isSameCluster);
     }
     if (chunks.keySet().removeIf(isExpired)) {
       report.notice("skipped the expired chunks");

@@ -21,6 +21,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.TableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -159,6 +160,12 @@ final class SalvageSource {
       }
     }
     return List.copyOf(datasets.values());
+  }
+
+  /** Whether a node had one of the directories, or is in their metadata. */
+  boolean knows(NodeId node) {
+    return nodes.stream().anyMatch(it -> it.endsWith(node.toString()))
+        || images.stream().anyMatch(it -> it.cluster().find(node).isPresent());
   }
 
   boolean isDeleted(DomainName internalName) {

@@ -1,8 +1,5 @@
 package dev.ringo.node.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
@@ -14,12 +11,10 @@ import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The ids of the entries that a domain has in the cluster, and how far a salvaged log has followed
@@ -48,10 +43,12 @@ final class StoredIds implements AutoCloseable {
     LAST_OVERWRITE
   }
 
-  private final MessageDigest digest = Digests.sha256();
   private final GatewayClient gateway;
   private final String path;
   private final FileHashMap map;
+  private final KeyFacts facts;
+  private final EndedUploads endedInCluster;
+  private final EndedUploads endedInSource;
   private String cursor = DomainPosition.FIRST.cursor();
   private long log;
 
@@ -59,10 +56,13 @@ final class StoredIds implements AutoCloseable {
     this.gateway = gateway;
     this.path = path;
     this.map = new FileHashMap(scratch);
+    this.facts = new KeyFacts(map, "ids");
+    this.endedInCluster = new EndedUploads(new KeyFacts(map, "cluster"));
+    this.endedInSource = new EndedUploads(new KeyFacts(map, "source"));
   }
 
-  /** Reads the entries since the last call, and passes on their keys. */
-  void refresh(Consumer<byte[]> keys) throws IOException {
+  /** Reads the entries since the last call, and passes on their keys and ids. */
+  void refresh(BiConsumer<byte[], EntryId> added) throws IOException {
     Retries retries = new Retries();
     retries.retry(
         () ->
@@ -74,8 +74,9 @@ final class StoredIds implements AutoCloseable {
                     line -> {
                       if (line.id().isPresent()) {
                         byte[] key = PercentEncoding.decodeText(line.path().orElseThrow());
-                        add(key, describe(line));
-                        keys.accept(key);
+                        ObjectEntry entry = describe(line);
+                        add(key, entry);
+                        added.accept(key, entry.id());
                         retries.reset();
                       }
                       cursor = line.next();
@@ -89,20 +90,21 @@ final class StoredIds implements AutoCloseable {
   }
 
   private void add(byte[] key, ObjectEntry entry) throws IOException {
+    endedInCluster.add(key, entry, true);
     EntryId id = entry.origin();
-    map.put(hash(Field.ID, key, id.value()), 1);
-    map.put(hash(Field.MOVED_ID, key, id.movedTo(0).value()), 1);
-    map.put(hash(Field.NEWEST, key, 0), id.value());
+    facts.put(Field.ID, key, id.value(), 1);
+    facts.put(Field.MOVED_ID, key, id.movedTo(0).value(), 1);
+    facts.put(Field.NEWEST, key, 0, id.value());
     if (entry.attributes().isNative()) {
-      increment(hash(Field.NATIVE_COUNT, key, 0));
+      facts.increment(Field.NATIVE_COUNT, key, 0);
     }
     if (endsNullVersion(entry)) {
-      map.put(hash(Field.NEWEST_OVERWRITE, key, 0), id.value());
+      facts.put(Field.NEWEST_OVERWRITE, key, 0, id.value());
     }
   }
 
   boolean contains(byte[] key, EntryId id) throws IOException {
-    return map.get(hash(Field.ID, key, id.value())) != 0;
+    return facts.get(Field.ID, key, id.value()) != 0;
   }
 
   /**
@@ -110,8 +112,8 @@ final class StoredIds implements AutoCloseable {
    * each entry of the key.
    */
   boolean containsAlias(byte[] key, EntryId id) throws IOException {
-    return map.get(hash(Field.MOVED_ID, key, id.movedTo(0).value())) != 0
-        || map.get(hash(Field.MOVED_ID, key, id.afterCollision().movedTo(0).value())) != 0;
+    return facts.get(Field.MOVED_ID, key, id.movedTo(0).value()) != 0
+        || facts.get(Field.MOVED_ID, key, id.afterCollision().movedTo(0).value()) != 0;
   }
 
   /** Forgets all calls of {@link #markReached}. */
@@ -121,33 +123,28 @@ final class StoredIds implements AutoCloseable {
 
   /** Records that the salvaged log was read up to an entry that the cluster has. */
   void markReached(byte[] key, ObjectEntry entry) throws IOException {
-    map.put(hash(Field.REACHED, key, log), entry.origin().value());
+    facts.put(Field.REACHED, key, log, entry.origin().value());
     if (entry.attributes().isNative() && containsAlias(key, entry.origin())) {
-      increment(hash(Field.REACHED_NATIVE_COUNT, key, log));
+      facts.increment(Field.REACHED_NATIVE_COUNT, key, log);
     }
     if (endsNullVersion(entry)) {
-      map.put(hash(Field.REACHED_OVERWRITE, key, log), entry.origin().value());
+      facts.put(Field.REACHED_OVERWRITE, key, log, entry.origin().value());
     }
-  }
-
-  private void increment(long counter) throws IOException {
-    map.put(counter, map.get(counter) + 1);
   }
 
   /** Whether the salvaged log has passed all of the key's native values, which a deletion ends. */
   boolean hasReachedNativeValues(byte[] key) throws IOException {
-    return map.get(hash(Field.NATIVE_COUNT, key, 0))
-        == map.get(hash(Field.REACHED_NATIVE_COUNT, key, log));
+    return facts.get(Field.NATIVE_COUNT, key, 0) == facts.get(Field.REACHED_NATIVE_COUNT, key, log);
   }
 
   boolean mayHaveNullVersion(byte[] key) throws IOException {
-    return map.get(hash(Field.NEWEST_OVERWRITE, key, 0)) != 0;
+    return facts.get(Field.NEWEST_OVERWRITE, key, 0) != 0;
   }
 
   /** Whether the salvaged log has passed the key's null version or its deletion, if it has any. */
   boolean hasReachedNullVersion(byte[] key) throws IOException {
-    return map.get(hash(Field.NEWEST_OVERWRITE, key, 0))
-        == map.get(hash(Field.REACHED_OVERWRITE, key, log));
+    return facts.get(Field.NEWEST_OVERWRITE, key, 0)
+        == facts.get(Field.REACHED_OVERWRITE, key, log);
   }
 
   boolean hasKey(byte[] key) throws IOException {
@@ -156,7 +153,7 @@ final class StoredIds implements AutoCloseable {
 
   /** Whether the salvaged log was read up to the key's newest entry. */
   boolean hasReachedNewest(byte[] key) throws IOException {
-    return newest(key).mayBeAliasOf(new EntryId(map.get(hash(Field.REACHED, key, log))));
+    return newest(key).mayBeAliasOf(new EntryId(facts.get(Field.REACHED, key, log)));
   }
 
   /** Whether an id is clearly later in time than the key's newest entry. */
@@ -165,26 +162,26 @@ final class StoredIds implements AutoCloseable {
   }
 
   private EntryId newest(byte[] key) throws IOException {
-    return new EntryId(map.get(hash(Field.NEWEST, key, 0)));
+    return new EntryId(facts.get(Field.NEWEST, key, 0));
   }
 
   /** Records which versions an entry of the salvaged log ends. Positions must ascend. */
   void markEndedBy(byte[] key, ObjectEntry entry, long position) throws IOException {
     if (entry.kind() == EntryKind.REMOVAL && entry.attributes().target().isPresent()) {
-      map.put(hash(Field.REMOVED, key, entry.attributes().target().get().value()), position);
+      facts.put(Field.REMOVED, key, entry.attributes().target().get().value(), position);
     } else if (entry.kind() == EntryKind.DELETION) {
-      map.put(hash(Field.LAST_DELETION, key, 0), position);
+      facts.put(Field.LAST_DELETION, key, 0, position);
     }
     if (endsNullVersion(entry)) {
-      map.put(hash(Field.LAST_OVERWRITE, key, 0), position);
+      facts.put(Field.LAST_OVERWRITE, key, 0, position);
     }
   }
 
   /** Whether a later entry of the salvaged log has removed or replaced this one. */
   boolean isEnded(byte[] key, ObjectEntry entry, long position) throws IOException {
-    return position < map.get(hash(Field.REMOVED, key, entry.origin().value()))
-        || (endsNullVersion(entry) && position < map.get(hash(Field.LAST_OVERWRITE, key, 0)))
-        || (entry.attributes().isNative() && position < map.get(hash(Field.LAST_DELETION, key, 0)));
+    return position < facts.get(Field.REMOVED, key, entry.origin().value())
+        || (endsNullVersion(entry) && position < facts.get(Field.LAST_OVERWRITE, key, 0))
+        || (entry.attributes().isNative() && position < facts.get(Field.LAST_DELETION, key, 0));
   }
 
   static boolean endsNullVersion(ObjectEntry entry) {
@@ -192,10 +189,12 @@ final class StoredIds implements AutoCloseable {
         || (entry.kind().isVersion() && entry.attributes().isNullVersion());
   }
 
-  private long hash(Field field, byte[] key, long number) {
-    digest.update(field.name().getBytes(UTF_8));
-    digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
-    return ByteBuffer.wrap(digest.digest(key)).getLong();
+  EndedUploads endedInCluster() {
+    return endedInCluster;
+  }
+
+  EndedUploads endedInSource() {
+    return endedInSource;
   }
 
   @Override

@@ -9,7 +9,7 @@ public final class Paths {
   public static final String DOMAINS = "/mon/data";
 
   /** The list of all nodes, including the fields that the Erlang gateway did not have. */
-  static final String NODES = "/mon/ring/nodes?detail";
+  public static final String NODES = "/mon/ring/nodes?detail";
 
   public static final String HEALTH = "/mon/ring/health";
 

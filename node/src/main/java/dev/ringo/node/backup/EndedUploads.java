@@ -1,0 +1,77 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.Upload;
+import java.io.IOException;
+
+/**
+ * The multipart uploads of a log that were aborted, or whose objects are gone. Compaction may have
+ * removed any of their parts. Kept on disk; not thread-safe.
+ */
+final class EndedUploads {
+  private enum Field {
+    /** By upload: whether it has an abort or a manifest. */
+    UPLOAD_ENDED,
+    /** By upload: the number of its manifests, and of the changes to their locks. */
+    REFERENCES,
+    /** By upload: the number of its removed manifests. */
+    RELEASES,
+    /** By manifest. */
+    UPLOAD_OF,
+    /** By manifest. */
+    RELEASED,
+    /** The key's last manifest that is a null version. */
+    NULL_MANIFEST
+  }
+
+  private final KeyFacts facts;
+
+  EndedUploads(KeyFacts facts) {
+    this.facts = facts;
+  }
+
+  /** Applies the next entry of the log. One that is not final ends nothing. */
+  void add(byte[] key, ObjectEntry entry, boolean isFinal) throws IOException {
+    long target = entry.attributes().target().map(EntryId::value).orElse(0L);
+    if (isFinal && StoredIds.endsNullVersion(entry)) {
+      release(key, facts.get(Field.NULL_MANIFEST, key, 0));
+    } else if (isFinal && entry.kind() == EntryKind.REMOVAL) {
+      release(key, target);
+    } else if (entry.kind() == EntryKind.UPDATE && !entry.attributes().updatesOnlyTags()) {
+      // A lock can make a removal ineffective.
+      facts.increment(Field.REFERENCES, key, facts.get(Field.UPLOAD_OF, key, target));
+    }
+    long upload = uploadOf(entry);
+    if (upload != 0 && entry.kind() == EntryKind.MANIFEST) {
+      facts.put(Field.UPLOAD_ENDED, key, upload, 1);
+      facts.increment(Field.REFERENCES, key, upload);
+      facts.put(Field.UPLOAD_OF, key, entry.origin().value(), upload);
+      if (entry.attributes().isNullVersion()) {
+        facts.put(Field.NULL_MANIFEST, key, 0, entry.origin().value());
+      }
+    } else if (upload != 0 && isFinal && entry.kind() == EntryKind.ABORT) {
+      facts.put(Field.UPLOAD_ENDED, key, upload, 1);
+    }
+  }
+
+  private void release(byte[] key, long manifest) throws IOException {
+    long upload = facts.get(Field.UPLOAD_OF, key, manifest);
+    if (upload != 0 && facts.get(Field.RELEASED, key, manifest) == 0) {
+      facts.put(Field.RELEASED, key, manifest, 1);
+      facts.increment(Field.RELEASES, key, upload);
+    }
+  }
+
+  private static long uploadOf(ObjectEntry entry) {
+    return Upload.idOf(entry).map(EntryId::value).orElse(0L);
+  }
+
+  /** Whether an entry belongs to one of these uploads. */
+  boolean contains(byte[] key, ObjectEntry entry) throws IOException {
+    long upload = uploadOf(entry);
+    return facts.get(Field.UPLOAD_ENDED, key, upload) != 0
+        && facts.get(Field.REFERENCES, key, upload) == facts.get(Field.RELEASES, key, upload);
+  }
+}
