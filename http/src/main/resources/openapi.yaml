@@ -112,6 +112,22 @@ paths:
           in: query
           description: Lists only this domain or table
           schema: {type: string}
+        - name: contains
+          in: query
+          description: Lists only names with this text, in any case
+          schema: {type: string}
+        - name: node
+          in: query
+          description: Lists only those with a replica on this node
+          schema: {type: string}
+        - name: limit
+          in: query
+          description: Lists only the first ones, and adds `matches` to the end marker
+          schema: {type: integer, minimum: 1, maximum: 10000}
+        - name: order
+          in: query
+          description: With `size`, lists the largest first, by `size` or `entries`
+          schema: {type: string}
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':

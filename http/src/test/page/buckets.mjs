@@ -20,7 +20,7 @@ async function setUp(t, bucket) {
   await page.getByLabel('Name', { exact: true }).fill(bucket);
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByLabel('Find a domain or table').fill(bucket);
-  await page.getByText('0 objects').waitFor();
+  await page.getByRole('row', { name: bucket }).getByText('0 objects').waitFor();
   const follow = (name) => page.getByRole('link', { name, exact: true }).click();
   const confirm = async (within, label) => {
     await within.getByRole('button', { name: `${label} …` }).click();

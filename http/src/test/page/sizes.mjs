@@ -35,7 +35,12 @@ test('a thousand domains and fifty nodes can be browsed', async (t) => {
   for (const options of [DESK, PHONE]) {
     const page = await open(t, options);
     await page.route(/mon\/ring\/nodes/, (route) => route.fulfill({ json: nodes }));
-    await page.route(/mon\/data\?size$/, (route) => route.fulfill({ body: `${domains.join('\n')}\n{"end":true,"domains":1000}\n` }));
+    await page.route(/mon\/data\?size/, (route) => {
+      const query = new URL(route.request().url()).searchParams;
+      const matches = domains.filter((line) => line.includes(query.get('contains') ?? ''));
+      const first = (query.get('order') === 'size' ? matches.reverse() : matches).slice(0, Number(query.get('limit')));
+      return route.fulfill({ body: [...first, `{"end":true,"matches":${matches.length}}\n`].join('\n') });
+    });
     await page.reload();
     await page.getByText('Show more of 50').waitFor();
     assert.match(await page.locator('.nodes tbody tr').first().textContent(), /unreachable/);
@@ -44,10 +49,11 @@ test('a thousand domains and fifty nodes can be browsed', async (t) => {
     await page.getByRole('link', { name: 'Data', exact: true }).click();
     await page.getByRole('button', { name: 'Stored' }).click();
     await fits(page);
-    assert.match(await page.locator('.domains tbody tr').first().textContent(), /tenant-999/);
+    await page.locator('.domains tbody tr').first().getByText('tenant-999').waitFor();
     await page.getByLabel('Find a domain or table').fill('tenant-77');
     await page.waitForFunction(() => document.querySelectorAll('.domains tbody tr').length === 10);
-    await page.getByText('Show more of 11').waitFor();
+    await page.getByText('Show more of 11').click();
+    await page.locator('.domains tbody tr').nth(10).waitFor();
   }
 });
 
@@ -101,7 +107,7 @@ test('ten thousand chunks are paged, and background work shows its progress', as
   const domain = JSON.stringify({ domain: 'big', path: 'big', id: '0', replicas: 3, chunks: 10000, entries: 1e9, size: 1e12 });
   const page = await open(t, PHONE);
   await page.route(/mon\/ring\/health/, (route) => route.fulfill({ json: { ...health, rebuild, index: { indexed: 1, pending: 3 } } }));
-  await page.route(/mon\/data\?size/, (route) => route.fulfill({ body: `${domain}\n{"end":true,"domains":1}\n` }));
+  await page.route(/mon\/data\?size/, (route) => route.fulfill({ body: `${domain}\n{"end":true,"domains":1,"matches":1}\n` }));
   await page.route(/mon\/data\/big/, (route) => route.fulfill({ body: '{"end":true}\n' }));
   await page.route(/mon\/domains\/domain/, (route) => route.fulfill({ json: [] }));
   await page.reload();

@@ -51,7 +51,9 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
   await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await page.locator('.nodes tbody button').click();
-  await page.getByText("The token 'reader' does not have the permission read for all names ('*').").waitFor();
+  await page.getByRole('button', { name: 'only on' }).waitFor();
+  await page.locator('.domains tbody a').first().waitFor();
+  assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
 
   await page.getByRole('button', { name: 'Sign out' }).click();
   await page.getByLabel('Token').waitFor();

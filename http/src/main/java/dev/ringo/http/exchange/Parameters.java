@@ -9,6 +9,8 @@ import dev.ringo.model.ScanCursor;
 import dev.ringo.model.TableOptions;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.ring.ChunkSpan;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -197,6 +199,16 @@ public final class Parameters {
                 ? Optional.of(new EntryId(Long.parseUnsignedLong(text, 16)))
                 : Optional.empty(),
         "the id of an entry, in hex");
+  }
+
+  /** Parses the name of a node. */
+  public Optional<NodeId> node(String name) {
+    try {
+      return latin1(name).map(text -> NodeName.parse(text).id());
+    } catch (IllegalArgumentException e) {
+      refuse(ErrorCode.BAD_PARAMETER, name + ": " + e.getMessage() + ".");
+      return Optional.empty();
+    }
   }
 
   public long limit() {

@@ -22,7 +22,6 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.NodeName;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,7 +127,7 @@ record ReplicaRequests(RingoClient client) {
 
   /** Lists the replicas on a node. */
   Operation onNode(Call call, boolean detail, Duration timeout) {
-    Optional<NodeId> node = call.parameters().latin1("name").flatMap(name -> nodeId(call, name));
+    Optional<NodeId> node = call.parameters().node("name");
     if (node.isEmpty()) {
       call.parameters()
           .refuse(
@@ -140,15 +139,6 @@ record ReplicaRequests(RingoClient client) {
             .replicaReport(node.get(), timeout)
             .thenApply(
                 member -> member.map(one -> reply(one, detail)).orElse(Replies.UNKNOWN_DOMAIN));
-  }
-
-  private static Optional<NodeId> nodeId(Call call, String name) {
-    try {
-      return Optional.of(NodeName.parse(name).id());
-    } catch (IllegalArgumentException e) {
-      call.parameters().refuse(ErrorCode.BAD_PARAMETER, "name: " + e.getMessage() + ".");
-      return Optional.empty();
-    }
   }
 
   private static HttpResponse reply(NodeReport<List<ChunkStatus>> member, boolean detail) {

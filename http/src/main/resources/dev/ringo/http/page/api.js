@@ -122,7 +122,6 @@ export const nodes = () => json('/mon/ring/nodes?detail&timeout=2000');
 export const lastMinute = () => json('/mon/ring/load?last=12&timeout=2000');
 export const lastHour = () => json('/mon/ring/load?hour&timeout=2000');
 export const replicasOf = (path, first, last) => json(`/mon/domains/domain?name=${path}&chunks=${first}-${last}&detail&timeout=3000`);
-export const replicasOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`, READ_TIMEOUT_MS);
 
 /** Yields the lines of a response. */
 async function* linesOf(response) {
@@ -151,20 +150,22 @@ async function itemsOf(response, limit = Infinity, { allowsIncomplete } = {}) {
     const item = JSON.parse(line);
     if (item.code === 'incomplete' && allowsIncomplete) return { items, isComplete: true, warning: item.message };
     if (item.end === false) throw new ApiError(item.message);
-    if (item.end) return { items, isComplete: true, warning: item.incomplete };
+    if (item.end) return { items, isComplete: true, warning: item.incomplete, matches: item.matches };
     if (items.length === limit) break;
     items.push(item);
   }
   return { items, isComplete: false };
 }
 
-export async function domains() {
-  const { items, isComplete } = await itemsOf(await send('/mon/data?size', {}, 15000));
+/** Returns the first domains that match a search, and the number of all matches. */
+export async function domains({ find, node, order, limit }) {
+  const query = ['size', `limit=${limit}`, find && `contains=${encode(find)}`, node && `node=${encode(node)}`, order !== 'name' && `order=${order}`];
+  const { items, matches, isComplete } = await itemsOf(await send(`/mon/data?${query.filter(Boolean).join('&')}`, {}, 15000));
   if (!isComplete) throw new ApiError('The list of domains was truncated.');
-  return items;
+  return { items, matches };
 }
 
-export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`))).items[0];
+export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`, {}, 15000))).items[0];
 
 export const tokens = async () => (await itemsOf(await send('/mon/tokens', {}, READ_TIMEOUT_MS))).items;
 

@@ -51,9 +51,6 @@ export function usePoll(request, intervalMs) {
   return { ...state, refresh: () => refresh.current() };
 }
 
-/** A poll interval that grows with the length of a list, so that at most 100 rows per second are fetched. */
-export const byLength = (minMs) => (rows = []) => Math.max(minMs, 10 * rows.length);
-
 /** Returns the message to display for a failed request. */
 export const errorMessage = (error) => (error instanceof ApiError ? error.message : 'The node is not responding.');
 

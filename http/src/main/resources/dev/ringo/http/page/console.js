@@ -8,7 +8,7 @@ import { Domains } from './domains.js';
 import { nameIn, time } from './format.js';
 import { Charts } from './charts.js';
 import { Nodes } from './nodes.js';
-import { Field, Form, byLength, usePoll, errorMessage } from './components.js';
+import { Field, Form, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
 import { Uploads, clearUploads } from './upload.js';
@@ -43,14 +43,14 @@ function Cluster({ health, onChoose }) {
 }
 
 function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode }) {
-  const domains = usePoll(api.domains, byLength(10000));
-  const opened = domains.value?.find((domain) => domain.path === path);
-  if (opened?.bucket) return html`<${Bucket} key=${path} bucket=${opened} showsSettings=${page === 'settings'} ...${{ target, isFolder, health }} />`;
-  if (opened) return html`<${Domain} key=${path} listed=${opened} ...${{ target, isFolder, health }} />`;
+  const { value: opened, at, error } = usePoll(async () => path && api.domain(path), 10000);
+  if (path && !at) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
+  if (opened?.bucket) return html`<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} ...${{ target, isFolder, health }} />`;
+  if (opened) return html`<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
   return html`
-    ${path && domains.value && html`
+    ${path && html`
       <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${api.isSignedIn() && ', or your token may not read it'}.</p>`}
-    <${Domains} key=${node} all=${domains.value} error=${domains.error} refresh=${domains.refresh} ...${{ health, node, onAnyNode }} />`;
+    <${Domains} key=${node} ...${{ health, node, onAnyNode }} />`;
 }
 
 function Page({ route }) {
@@ -68,7 +68,7 @@ function Page({ route }) {
       ${route.page !== 'cluster' && state !== 'ok' && html`<p class="lost">State of the cluster: <a href="#cluster">${state}</a></p>`}
       ${route.page === 'cluster' ? html`<${Cluster} health=${health} onChoose=${choose} />`
         : route.page === 'access' ? html`<${AccessKeys} />`
-          : html`<${Data} ...${{ route, node }} health=${health.value} onAnyNode=${() => setNode(null)} />`}
+          : html`<${Data} key=${route.path} ...${{ route, node }} health=${health.value} onAnyNode=${() => setNode(null)} />`}
       <${Uploads} />
     </main>`;
 }

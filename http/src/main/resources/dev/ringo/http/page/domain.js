@@ -97,9 +97,7 @@ export function Replicas({ domain }) {
     <${ReplicaPage} key=${last} ...${{ domain, first, last }} />`;
 }
 
-export function Domain({ listed, target, isFolder, health }) {
-  // A long list of domains is refreshed too rarely for this page.
-  const { value: domain = listed } = usePoll(() => api.domain(listed.path), 10000);
+export function Domain({ domain, target, isFolder, health }) {
   const heading = useRef();
   const path = isFolder ? undefined : target;
   const folder = domain.table ? '' : folderOf(target ?? '');

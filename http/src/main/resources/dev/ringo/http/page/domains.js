@@ -2,18 +2,13 @@
 
 import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, byLength, useMore, usePoll, errorMessage } from './components.js';
+import { Check, Field, Form, usePoll, errorMessage } from './components.js';
 import { ObjectCount } from './count.js';
 import { createBucket } from './objects.js';
-import { html, useMemo, useState } from './preact.js';
+import { html, useEffect, useRef, useState } from './preact.js';
 
 const PAGE_SIZE = 10;
-
-const ORDERS = {
-  name: () => 0,
-  size: (one, other) => (other.size ?? -1) - (one.size ?? -1),
-  entries: (one, other) => (other.entries ?? -1) - (one.entries ?? -1),
-};
+const TYPING_PAUSE_MS = 150;
 
 /** Describes a domain's replicas. Only a healthy cluster is known to have the configured number. */
 export function replicasOf(domain, health) {
@@ -79,43 +74,45 @@ function Row({ domain, health }) {
     </tr>`;
 }
 
-/** Polls the set of domains with a replica on a node. */
-function useOnNode(node) {
-  const { value, error } = usePoll(async () => (node ? (await api.replicasOn(node)).map((replica) => replica.path) : []), byLength(15000));
-  return { value: useMemo(() => new Set(value), [value]), error };
+/** Polls a search, less often if the node has many domains to go through. */
+function useSearch(search) {
+  const latest = useRef(search);
+  const poll = usePoll(() => api.domains(latest.current), (found) => Math.max(10000, 10 * (found?.matches ?? 0)));
+  useEffect(() => {
+    const timer = latest.current !== search && setTimeout(poll.refresh, TYPING_PAUSE_MS);
+    latest.current = search;
+    return () => clearTimeout(timer);
+  }, Object.values(search));
+  return poll;
 }
 
-export function Domains({ all, health, error, node, onAnyNode, refresh }) {
+export function Domains({ health, node, onAnyNode }) {
   const [find, setFind] = useState('');
   const [order, setOrder] = useState('name');
-  const { value: here, error: nodeError } = useOnNode(node);
-  const found = useMemo(() => {
-    const query = find.trim().toLowerCase();
-    const matches = ({ domain, path }) => (!node || here?.has(path))
-      && (domain.toLowerCase().includes(query) || path.toLowerCase().includes(query));
-    return (all ?? []).filter(matches).sort(ORDERS[order]);
-  }, [all, find, order, node, here]);
-  const [shown, more] = useMore(found, PAGE_SIZE);
+  const [limit, setLimit] = useState(PAGE_SIZE);
+  const { value: found, error, refresh } = useSearch({ find: find.trim(), node, order, limit });
+  const shown = found?.items ?? [];
   const head = (title, by, wide) => html`
     <th scope="col" class=${wide && 'wide'} aria-sort=${order === by ? (by === 'name' ? 'ascending' : 'descending') : 'none'}>
       <button type="button" class="link" onClick=${() => setOrder(by)}>${title}</button>
     </th>`;
   return html`
     <section aria-labelledby="domains">
-      <h2 id="domains" tabindex="-1">Buckets, domains and tables <small>${all && count(all.length)}</small></h2>
+      <h2 id="domains" tabindex="-1">Buckets, domains and tables <small>${found && count(found.matches)}</small></h2>
       <div class="find">
         <input type="search" aria-label="Find a domain or table" placeholder="Find by name" autocomplete="off" spellcheck="false"
           value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
         ${node && html`<button type="button" class="quiet" onClick=${onAnyNode}>only on ${nodeName(node)} <span aria-hidden="true">×</span><span class="unseen">: show all</span></button>`}
       </div>
-      ${found.length > 0 && html`
+      ${shown.length > 0 && html`
         <table class="domains">
           <thead><tr>${head('Name', 'name')}${head('Stored', 'size')}${head('Items', 'entries', true)}<th scope="col">Replicas</th></tr></thead>
           <tbody>${shown.map((domain) => html`<${Row} key=${domain.path} domain=${domain} health=${health} />`)}</tbody>
         </table>`}
-      ${more}
-      <p role="status">${nodeError ? errorMessage(nodeError) : error ? `The list is not up to date: ${errorMessage(error)}`
-        : !all ? 'Loading …' : all.length === 0 ? 'There are none yet.' : found.length === 0 ? 'No matches.' : ''}</p>
+      ${shown.length < found?.matches && html`
+        <button type="button" class="quiet" onClick=${() => setLimit(shown.length * 5)}>Show more of ${count(found.matches)}</button>`}
+      <p role="status">${error ? `The list is not up to date: ${errorMessage(error)}`
+        : !found ? 'Loading …' : shown.length > 0 ? '' : find || node ? 'No matches.' : 'There are none yet.'}</p>
       <${New} onCreated=${refresh} />
     </section>`;
 }

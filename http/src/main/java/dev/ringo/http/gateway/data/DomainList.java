@@ -2,6 +2,7 @@ package dev.ringo.http.gateway.data;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
+import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Caller;
@@ -36,6 +37,7 @@ record DomainList(
     RingoClient client,
     Caller caller,
     Optional<DomainName> only,
+    Optional<DomainSearch> search,
     boolean withSizes,
     boolean withEnds,
     Optional<Catalog> confirmed,
@@ -87,7 +89,9 @@ record DomainList(
 
   private CompletionStage<Map<DomainName, DomainSize>> sizes(
       Optional<DomainName> after, List<CatalogEntry> domains) {
-    return withSizes && !domains.isEmpty()
+    return withSizes
+            && search.filter(DomainSearch::isDecided).isEmpty()
+            && domains.stream().anyMatch(this::isShown)
         ? client.sizes(after, domains.get(domains.size() - 1).domain(), timeout)
         : CompletableFuture.completedFuture(Map.of());
   }
@@ -107,26 +111,40 @@ record DomainList(
     if (domains.isEmpty()) {
       Map<String, Object> end = Replies.object("end", true, "domains", listed);
       end.putAll(trailer);
-      return Page.last(StreamedReply.pieces(Replies.line(end)));
+      List<DomainLine> found = search.map(DomainSearch::first).orElse(List.of());
+      if (search.isPresent()) {
+        end.put("domains", found.size());
+        end.put("matches", listed);
+      }
+      return Page.last(StreamedReply.pieces(encode(found).concat(Replies.line(end))));
     }
-    ByteStringBuilder lines = new ByteStringBuilder();
-    List<CatalogEntry> shown = domains.stream().filter(this::isShown).toList();
-    for (CatalogEntry domain : shown) {
-      DomainLine line =
-          lineOf(
-              domain,
-              Optional.ofNullable(sizes.get(domain.domain())),
-              Optional.ofNullable(ends.get(domain.domain())));
-      lines.append(Replies.line(line));
-    }
+    List<DomainLine> shown =
+        domains.stream()
+            .filter(this::isShown)
+            .map(
+                domain ->
+                    lineOf(
+                        domain,
+                        Optional.ofNullable(sizes.get(domain.domain())),
+                        Optional.ofNullable(ends.get(domain.domain()))))
+            .toList();
+    search.ifPresent(it -> it.add(shown));
     Optional<DomainName> last = Optional.of(domains.get(domains.size() - 1).domain());
     return new Page(
-        StreamedReply.pieces(lines.result()),
+        StreamedReply.pieces(encode(search.isPresent() ? List.of() : shown)),
         Optional.of(() -> page(last, listed + shown.size(), trailer)));
   }
 
+  private static ByteString encode(List<DomainLine> lines) {
+    ByteStringBuilder bytes = new ByteStringBuilder();
+    lines.forEach(line -> bytes.append(Replies.line(line)));
+    return bytes.result();
+  }
+
   private boolean isShown(CatalogEntry domain) {
-    return Route.systemTablePath(domain.domain()).isEmpty() && caller.mayRead(domain.visibleName());
+    return Route.systemTablePath(domain.domain()).isEmpty()
+        && caller.mayRead(domain.visibleName())
+        && search.map(it -> it.matches(domain)).orElse(true);
   }
 
   private DomainLine lineOf(

@@ -95,6 +95,7 @@ public final class DomainRequests {
               client,
               call.caller(),
               only,
+              DomainSearch.of(call.parameters(), context.member().catalog().states()),
               withSizes,
               withEnds,
               confirmed,
