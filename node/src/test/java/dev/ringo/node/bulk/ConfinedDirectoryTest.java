@@ -1,8 +1,9 @@
 package dev.ringo.node.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.ringo.node.cli.CommandFailure;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,9 +32,12 @@ final class ConfinedDirectoryTest {
     new Thread(swaps).start();
     ConfinedDirectory confined = new ConfinedDirectory(root);
     while (!swaps.isDone()) {
-      catchThrowable(
-          () -> confined.move(Files.writeString(root.resolve("part"), ""), way.resolve("x")));
-      catchThrowable(() -> confined.deleteIfExists(way.resolve("x")));
+      try {
+        confined.move(Files.writeString(root.resolve("part"), ""), way.resolve("x"));
+        confined.deleteIfExists(way.resolve("x"));
+      } catch (IOException | CommandFailure expected) {
+        // The directory is absent, or a link.
+      }
     }
     swaps.get();
     assertThat(victim).hasContent("mine");
