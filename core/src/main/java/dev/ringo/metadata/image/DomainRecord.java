@@ -168,6 +168,12 @@ public sealed interface DomainRecord extends MetadataRecord {
           .orElse(Decision.NO_SUCH_DOMAIN);
     }
 
+    @Override
+    public boolean releasesKey() {
+      return changes.stream()
+          .anyMatch(it -> it instanceof PolicyChange.Hold hold && !hold.isHeld());
+    }
+
     private Decision checkAgainst(DomainImage found) {
       if (found.first().isTable()) {
         return Decision.OTHER_KIND;

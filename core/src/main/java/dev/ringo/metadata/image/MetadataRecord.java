@@ -10,4 +10,12 @@ public sealed interface MetadataRecord
    * throws.
    */
   Optional<MetadataImage> applyTo(MetadataImage image, long offset);
+
+  /**
+   * Whether it ends a legal hold. The key may then be erased, so its name must leave the log's
+   * files.
+   */
+  default boolean releasesKey() {
+    return false;
+  }
 }

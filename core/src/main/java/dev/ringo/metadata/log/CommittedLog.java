@@ -39,11 +39,27 @@ final class CommittedLog implements RaftVoter.Machine {
 
   private List<byte[]> offeredParts = List.of();
 
+  private boolean hasReleasedKey;
+
   CommittedLog(LogSettings settings) {
     this.settings = settings;
   }
 
   MetadataSnapshot current() {
+    return current;
+  }
+
+  /**
+   * Whether a record since the last {@link #takeSnapshot} or {@link #reset} {@link
+   * MetadataRecord#releasesKey}.
+   */
+  boolean hasReleasedKey() {
+    return hasReleasedKey;
+  }
+
+  /** Returns the current state, which the caller stores in place of all earlier entries. */
+  MetadataSnapshot takeSnapshot() {
+    hasReleasedKey = false;
     return current;
   }
 
@@ -57,6 +73,7 @@ final class CommittedLog implements RaftVoter.Machine {
       Optional<MetadataImage> changed = record.applyTo(image, position.offset());
       outcomes.add(changed.isPresent() ? ProposalOutcome.APPLIED : ProposalOutcome.REJECTED);
       image = changed.orElse(image);
+      hasReleasedKey |= record.releasesKey();
     }
     current = new MetadataSnapshot(current.incarnation(), position, image);
     retained.put(before.offset(), new Retained(before, bytes));
@@ -67,6 +84,7 @@ final class CommittedLog implements RaftVoter.Machine {
   void reset(MetadataSnapshot snapshot) {
     current = snapshot;
     retained.clear();
+    hasReleasedKey = false;
   }
 
   /** Whether a position is in this log, and all entries after it are retained. */
@@ -91,7 +109,7 @@ final class CommittedLog implements RaftVoter.Machine {
     }
     if (!continuesFrom(offered)) {
       offered = current.position();
-      offeredParts = snapshot();
+      offeredParts = current.toParts(settings.messageBytes());
     }
     int part = offered.equals(fetch.snapshot()) ? fetch.part() : 0;
     return new LogMessage.SnapshotPart(
@@ -118,7 +136,7 @@ final class CommittedLog implements RaftVoter.Machine {
 
   @Override
   public List<byte[]> snapshot() {
-    return current.toParts(settings.messageBytes());
+    return takeSnapshot().toParts(settings.messageBytes());
   }
 
   @Override

@@ -71,8 +71,8 @@ final class LocalCopy {
     write(fetched.entries());
     List<CommittedLog.Applied> applied = fetched.entries().stream().map(log::append).toList();
     downloaded.clear();
-    if (entryBytes >= settings.snapshotBytes()) {
-      save(current());
+    if (entryBytes >= settings.snapshotBytes() || log.hasReleasedKey()) {
+      save(log.takeSnapshot());
     }
     return applied;
   }

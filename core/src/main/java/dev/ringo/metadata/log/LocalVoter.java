@@ -115,6 +115,14 @@ final class LocalVoter {
     return leadership;
   }
 
+  /**
+   * Whether a snapshot is due, for which {@link RaftVoter#compact} may need entries after a
+   * position.
+   */
+  boolean needsEntriesAfter(MetadataPosition position) {
+    return log.hasReleasedKey() && !log.current().position().isBefore(position);
+  }
+
   void receive(VoterId to, byte[] packet) {
     if (to.equals(state.id())) {
       raft.orElseGet(this::start).receive(packet);
@@ -175,7 +183,7 @@ final class LocalVoter {
     if (isHeartbeatDue) {
       running.retryFirstElection();
     }
-    if (state.appendedBytes() >= settings.snapshotBytes()) {
+    if (state.appendedBytes() >= settings.snapshotBytes() || log.hasReleasedKey()) {
       running.compact();
     }
     boolean mayReconfigure = flush(running, image) || isHeartbeatDue;

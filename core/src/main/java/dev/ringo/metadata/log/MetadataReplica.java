@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -359,10 +360,11 @@ public final class MetadataReplica {
     int term = current().position().term();
     if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
       registrar.ifPresent(it -> it.advance(copy, voter.progress(), requests, host.nowMillis()));
-      requests.send(
-          term,
-          isHeartbeatDue || term != requestedTerm,
-          message -> send(leader.get().address(), message));
+      Consumer<LogMessage> toLeader = message -> send(leader.get().address(), message);
+      requests.send(term, isHeartbeatDue || term != requestedTerm, toLeader);
+      if (voter.needsEntriesAfter(current().position())) {
+        requests.extendLog(term, toLeader);
+      }
       requestedTerm = term;
     }
   }

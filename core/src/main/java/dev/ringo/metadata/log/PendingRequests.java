@@ -83,7 +83,7 @@ final class PendingRequests {
 
   /** Sends new batches to the leader of a term, and with {@code isRetry} also those in flight. */
   void send(int term, boolean isRetry, Consumer<LogMessage> leader) {
-    if (startEntry(term) || isRetry) {
+    if ((!queued.isEmpty() && startEntry(term)) || isRetry) {
       entry.map(LogMessage.Propose::new).ifPresent(leader);
     }
     if (startRead() || isRetry) {
@@ -91,8 +91,15 @@ final class PendingRequests {
     }
   }
 
+  /** Sends a batch even if it is empty, unless one is in flight. */
+  void extendLog(int term, Consumer<LogMessage> leader) {
+    if (startEntry(term)) {
+      leader.accept(new LogMessage.Propose(entry.orElseThrow()));
+    }
+  }
+
   private boolean startEntry(int term) {
-    if (entry.isPresent() || queued.isEmpty()) {
+    if (entry.isPresent()) {
       return false;
     }
     for (int bytes = 0; !queued.isEmpty() && bytes < batchBytes; ) {

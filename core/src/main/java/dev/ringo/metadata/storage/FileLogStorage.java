@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,7 +31,8 @@ import java.util.zip.CRC32;
  * <p>The header's end is written after the frames before it are synced. So an invalid frame before
  * that end is damage, and one after it is a torn write that was never acknowledged. A replacement
  * is written beside the current frames under a new random generation, and the header then switches
- * to it. This assumes that the disk writes a sector atomically.
+ * to it. The old frames are then zeroed, as they may name an erased key. This assumes that the disk
+ * writes a sector atomically.
  */
 public final class FileLogStorage implements LogStorage, Closeable {
 
@@ -84,7 +86,16 @@ public final class FileLogStorage implements LogStorage, Closeable {
       return List.of();
     }
     try (FileLogStorage storage = new FileLogStorage(FileChannel.open(path))) {
-      return storage.load(path).isPresent() ? storage.validFrames() : List.of();
+      while (true) {
+        OptionalLong synced = storage.load(path);
+        List<byte[]> frames = synced.isPresent() ? storage.validFrames() : List.of();
+        // A running node zeroes the frames that it has replaced meanwhile.
+        long read = storage.generation;
+        storage.load(path);
+        if (storage.generation == read) {
+          return frames;
+        }
+      }
     }
   }
 
@@ -135,6 +146,8 @@ public final class FileLogStorage implements LogStorage, Closeable {
     Disk.rewrite(file, synced.getAsLong(), end);
     commit();
     file.force(false);
+    zero(FIRST_OFFSET, start);
+    zero(end, file.size());
     return true;
   }
 
@@ -187,6 +200,8 @@ public final class FileLogStorage implements LogStorage, Closeable {
   }
 
   private void writeGeneration(List<byte[]> frames) throws IOException {
+    long oldStart = start;
+    long oldEnd = end;
     generation = new SecureRandom().nextLong();
     start = FIRST_OFFSET + sizeOf(frames) <= start ? FIRST_OFFSET : end;
     end = start;
@@ -195,6 +210,17 @@ public final class FileLogStorage implements LogStorage, Closeable {
     }
     commit();
     file.force(false);
+    zero(oldStart, oldEnd);
+  }
+
+  /** Needs no sync, because {@link #recover} repeats it. */
+  private void zero(long from, long to) throws IOException {
+    for (long offset = from; offset < to; offset += EXTENT_BYTES) {
+      byte[] zeros = new byte[(int) Math.min(EXTENT_BYTES, to - offset)];
+      if (!Arrays.equals(Disk.read(file, offset, zeros.length), zeros)) {
+        Disk.writeAll(file, offset, ByteBuffer.wrap(zeros));
+      }
+    }
   }
 
   private void write(byte[] frame) throws IOException {

@@ -1,5 +1,6 @@
 package dev.ringo.metadata.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,6 +74,10 @@ final class FileLogStorageTest {
       List<String> old = framesIn(before);
       byte[] after = write(it -> it.replace(List.of(frame.getBytes(UTF_8))));
       byte[] interrupted = after.clone();
+      for (int at = FIRST_FRAME; at < after.length; at++) {
+        // The old frames are zeroed only after the header is written.
+        interrupted[at] = after[at] == 0 ? before[at] : after[at];
+      }
       System.arraycopy(before, 0, interrupted, 0, HEADER);
       assertThat(framesIn(interrupted)).isEqualTo(old);
       assertThat(framesIn(after)).containsExactly(frame);
@@ -118,5 +123,16 @@ final class FileLogStorageTest {
     other.putInt(HEADER - 4, (int) crc.getValue());
     assertThatThrownBy(() -> framesIn(other.array())).hasMessageContaining("has format 2, not 1");
     assertThat(file).hasBinaryContent(other.array());
+  }
+
+  @Test
+  void replacedFramesLeaveTheFileEvenAfterACrash() throws IOException {
+    byte[] before = append("secret");
+    byte[] after = write(it -> it.replace(List.of("b".getBytes(UTF_8))));
+    assertThat(file).content(ISO_8859_1).doesNotContain("secret");
+
+    System.arraycopy(before, FIRST_FRAME, after, FIRST_FRAME, 8 + "secret".length());
+    assertThat(framesIn(after)).containsExactly("b");
+    assertThat(file).content(ISO_8859_1).doesNotContain("secret");
   }
 }

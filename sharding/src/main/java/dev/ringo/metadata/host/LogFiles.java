@@ -160,7 +160,7 @@ public final class LogFiles {
           kept ->
               LOG.error(
                   "A file of the metadata log is damaged, and is kept as {}. A majority of the"
-                      + " nodes will restore it",
+                      + " nodes will restore it. Then delete that copy, which erasures do not reach",
                   kept));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -12,7 +12,10 @@ import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
 
-/** Races the erasures of a few keys against legal holds on them, which are never released. */
+/**
+ * Races the erasures of a few keys against legal holds on them, which are never released. Releases
+ * of another key force snapshots.
+ */
 final class ErasureRaces {
   private static final int KEYS = 4;
   private static final DomainName DOMAIN = DomainName.of("erased");
@@ -28,6 +31,9 @@ final class ErasureRaces {
     byte[] key = {(byte) (step / 3 % KEYS)};
     if (step++ % 3 == 1) {
       return new DomainRecord.ChangePolicy(DOMAIN, List.of(PolicyChange.hold(key, true)), 0);
+    } else if (step % 6 == 3) {
+      return new DomainRecord.ChangePolicy(
+          DOMAIN, List.of(PolicyChange.hold(new byte[] {KEYS}, false)), 0);
     }
     String hash = hashOf(key);
     return new ErasureRecord.Erase(

@@ -1,14 +1,20 @@
 package dev.ringo.testkit.simulation;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.DomainName;
 import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -416,5 +423,40 @@ final class MetadataLogTest {
     assertThat(refused.refusal().orElseThrow()).contains("format version", "upgrade it");
     assertThat(refused.isForgotten()).isFalse();
     assertThat(world.leader().cluster().stores()).hasSize(3);
+  }
+
+  @Test
+  void theNameOfAReleasedKeyLeavesAllFiles() {
+    grow(4);
+    DomainName domain = DomainName.of("people");
+    MetadataNode leader = world.leader();
+    MetadataNode absent = followers().get(0);
+    await(
+        leader,
+        it ->
+            it.propose(
+                new DomainRecord.AddChunk(new ChunkInfo(domain, 0, 2, false, false, 1, 0)), SOON));
+    for (int round = 0; round < 20; round++) {
+      boolean isHeld = round % 2 == 0;
+      long offset =
+          leader.replica().current().image().domains().find(domain).orElseThrow().policyOffset();
+      List<PolicyChange> change = List.of(PolicyChange.hold("secret".getBytes(UTF_8), isHeld));
+      if (round % 4 == 3) {
+        absent.crash();
+      }
+      await(leader, it -> it.propose(new DomainRecord.ChangePolicy(domain, change, offset), SOON));
+      absent.start();
+      world.awaitSettled();
+
+      assertThat(world.nodes)
+          .as("round %d", round)
+          .allMatch(node -> stores(node, "secret") == isHeld);
+    }
+  }
+
+  private static boolean stores(MetadataNode node, String text) {
+    return Stream.of(node.committed, node.votes)
+        .flatMap(file -> file.read().stream())
+        .anyMatch(frame -> new String(frame, ISO_8859_1).contains(text));
   }
 }
