@@ -5,6 +5,7 @@ import dev.ringo.format.file.EntrySerializer;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +96,28 @@ final class Committer implements AutoCloseable {
   /** Runs a step after all earlier requests. */
   CompletableFuture<Void> run(Step step) {
     return add(new Task(null, step, new CompletableFuture<>()));
+  }
+
+  /**
+   * Runs a step after all earlier requests, and waits for it. A step that has not begun within the
+   * timeout never runs.
+   */
+  void runWithin(Duration timeout, Step step) throws IOException {
+    CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();
+    CompletableFuture<Void> done =
+        run(
+            () -> {
+              if (hasBegun.complete(true)) {
+                step.run();
+              }
+            });
+    CompletableFuture.anyOf(
+            done, hasBegun.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS))
+        .join();
+    if (!hasBegun.join()) {
+      throw new IOException("the journal has been stalled for " + timeout);
+    }
+    done.join();
   }
 
   /** Closes a file after all earlier requests, and then runs a step on the committer's thread. */

@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,8 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /** Prefix of quarantined directories. No persistence id maps to such a name. */
   public static final String QUARANTINE_PREFIX = "damaged.";
+
+  private static final Duration ERASE_TIMEOUT = Duration.ofMinutes(5);
 
   private final JournalFiles files = JournalFiles.get(context().system());
   private final FileExecutor tasks = FileExecutor.of(context().system());
@@ -177,7 +180,7 @@ public final class FileJournal extends AsyncWriteJournal {
     if (!found.isEmpty()) {
       first.accept(found);
       // Looked up again, because the file may have been released during the search.
-      files.committer().run(() -> files.of(persistenceId).erase(id, found)).join();
+      files.committer().runWithin(ERASE_TIMEOUT, () -> files.of(persistenceId).erase(id, found));
     }
     return found;
   }

@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
@@ -18,11 +19,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -290,5 +293,20 @@ final class ErasureTest {
     digest.add(ByteBuffer.allocate(1));
     Files.createFile(directory.resolve(digest.describe(EntryId.at(1)).name()));
     assertThat(eraseQuarantined(new byte[100])).isFalse();
+  }
+
+  @Test
+  void aStepThatAStalledJournalHasNotBegunInTimeNeverRuns() throws IOException {
+    AtomicBoolean hasRun = new AtomicBoolean();
+    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER))) {
+      CompletableFuture<Void> stall = new CompletableFuture<>();
+      files.committer().runLater(stall::join);
+      Throwable thrown =
+          catchThrowable(
+              () -> files.committer().runWithin(Duration.ofMillis(1), () -> hasRun.set(true)));
+      stall.complete(null);
+      assertThat(thrown).hasMessageContaining("stalled");
+    }
+    assertThat(hasRun).isFalse();
   }
 }

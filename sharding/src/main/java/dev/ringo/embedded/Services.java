@@ -146,7 +146,9 @@ public final class Services implements Extension {
     HandOver handOver = new HandOver(member, local);
     ClusterStatus status = new ClusterStatus(member, handOver);
     fences = new Fences(catalog, infos, requests);
-    Erasures erasures = new Erasures(member, status, changes, infos, nativeReads, fences);
+    int maxErasures = new ConfigSection(ringo, "ringo").atLeastOne("erasure.max-records");
+    Erasures erasures =
+        new Erasures(member, status, changes, infos, nativeReads, fences, maxErasures);
     objects = new ObjectStore(member, changes, fences, log);
     proofs = new Proofs(member, requests, reads, new ClosedRoots(tables));
     client = new ClusterClient(member, infos, nativePuts, nativeReads, changes, erasures, status);

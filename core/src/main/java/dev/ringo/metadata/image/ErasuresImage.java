@@ -101,6 +101,10 @@ public record ErasuresImage(PSortedMap<String, OfDomain> domains) {
     return known != null && known.upTo >= erasure.upTo();
   }
 
+  public long size() {
+    return domains.values().stream().mapToLong(it -> it.erasures.size()).sum();
+  }
+
   public Stream<Erasure> all() {
     return domains.keySet().stream()
         .map(DomainName::new)

@@ -119,7 +119,9 @@ final class ErasurePass {
   void run() throws IOException {
     for (DomainName domain : domains.keySet()) {
       local.ofDomain(domain).values().stream()
-          .filter(replica -> !replica.isClosed() && isSearched(replica.info()))
+          .filter(replica -> isSearched(replica.info()))
+          // An earlier pass may have timed out before a closed replica deleted its index.
+          .filter(replica -> !replica.isClosed() || local.active().contains(replica.info().id()))
           .forEach(replica -> replicas.awaitAppends(replica.info().id()));
       ruledOut.put(
           domain, domains.get(domain).chunksWithoutKeys(() -> local.keyIndex().open(domain)));

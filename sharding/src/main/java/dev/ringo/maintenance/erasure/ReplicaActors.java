@@ -9,6 +9,8 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.ring.ChunkId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,15 @@ public record ReplicaActors(
    * replies.
    */
   public void awaitAppends(ChunkId chunk) {
+    awaitAppends(chunk, Duration.ofMinutes(DISK_TIMEOUT_MINUTES));
+  }
+
+  /**
+   * Like {@link #awaitAppends(ChunkId)}. Both throw an {@link UncheckedIOException} at their
+   * timeout.
+   */
+  public void awaitAppends(ChunkId chunk, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     boolean hasReplied = false;
     long restartDeadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
     for (long millis = MIN_REPLY_MILLIS;
@@ -55,6 +66,10 @@ public record ReplicaActors(
             && !member.system().whenTerminated().isCompleted()
             && mayReply(chunk, restartDeadline);
         millis = Math.min(2 * millis, MAX_REPLY_MILLIS)) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new UncheckedIOException(
+            new IOException("the replica of " + chunk + " has been stalled for " + timeout));
+      }
       hasReplied =
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,

@@ -59,14 +59,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Commits erasures of keys and versions, and reports their progress on the nodes. */
+/**
+ * Commits erasures of keys and versions, and reports their progress on the nodes.
+ *
+ * @param maxRecords the number of erasures from which new ones are refused
+ */
 public record Erasures(
     MemberServices member,
     ClusterStatus status,
     DomainChanges policies,
     DomainInfos domains,
     NativeReads reads,
-    Fences fences) {
+    Fences fences,
+    int maxRecords) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -346,6 +351,7 @@ public record Erasures(
 
   /** Commits the erasure of a target. Counting may have taken long, so the policy is read again. */
   private CompletionStage<Erasure> commit(ChunkInfo chunk, Target target, long deadline) {
+    checkCapacity(chunk, target);
     RetentionPolicy policy = member.catalog().policy(chunk.domain());
     boolean isBucket = policy.marksBucket() || policy.hasObjectLock();
     String keyHash = Erasure.hash(chunk.creation(), target.key());
@@ -371,6 +377,19 @@ public record Erasures(
                     .run(member.system()))
         .thenApply(
             done -> log().image().erasures().find(chunk.domain(), target.id(chunk)).orElseThrow());
+  }
+
+  /** Checks before anything is removed, so the erasures in flight can exceed the limit. */
+  private void checkCapacity(ChunkInfo chunk, Target target) {
+    ErasuresImage known = log().image().erasures();
+    if (known.size() >= maxRecords && known.find(chunk.domain(), target.id(chunk)).isEmpty()) {
+      throw new ReadException(
+          new Failure(
+              Failure.Reason.FULL,
+              "the cluster has reached its limit of "
+                  + maxRecords
+                  + " erasures: raise ringo.erasure.max-records, and the heap of all members by 500 bytes for each"));
+    }
   }
 
   /** Also for a version, because a retry of its put may have left a later copy of its blob. */

@@ -17,6 +17,7 @@ import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ErasureRecord;
@@ -191,7 +192,8 @@ final class ErasedValuesTest {
 
   @Test
   void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
-    Map<String, Object> small = Map.of("ringo.domain.chunk-size", 20_000);
+    Map<String, Object> small =
+        Map.of("ringo.domain.chunk-size", 20_000, "ringo.erasure.max-records", 2);
     try (LocalCluster cluster = LocalCluster.start(1, 1, small)) {
       await(cluster.client(0).create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       for (int i = 0; i < 10; i++) {
@@ -216,6 +218,18 @@ final class ErasedValuesTest {
             .isInstanceOf(Erased.class);
         assertNoValue(cluster.client(member), CONFIRMED);
       }
+      // At the limit, a key could be erased again, but a third one cannot.
+      assertThat(await(cluster.client(0).erase(NAME, bytes("j"), AWAIT_TIMEOUT)))
+          .isInstanceOfSatisfying(
+              FailedResult.class,
+              it -> assertThat(it.failure().message()).contains("ringo.erasure.max-records"));
+
+      ReplicaActors stalled =
+          new ReplicaActors(
+              Services.of(cluster.system(0)).member(), local, cluster.system(0).ignoreRef());
+      ChunkId newest = ChunkId.of(local.ofDomain(NAME).lastKey(), NAME);
+      assertThatThrownBy(() -> stalled.awaitAppends(newest, Duration.ofMillis(1)))
+          .hasMessageContaining("stalled");
     }
   }
 
