@@ -7,6 +7,7 @@ import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.FrameReader;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -61,6 +63,7 @@ final class Erasure {
     List<ErasedRange> found = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
       FrameReader frames = new FrameReader(file, 0, end);
+      Set<Long> offsets = filter.offsetsIn(EventReader.idOf(file));
       long metadataStart = NONE;
       long intactEnd = 0;
       long entryEnd = 0;
@@ -81,7 +84,9 @@ final class Erasure {
         metadataStart = frame.endsEntry() ? NONE : start;
         entryEnd = frame.endsEntry() ? intactEnd : entryEnd;
         eventEnd = Trailer.of(frame, frames.start()).isPresent() ? intactEnd : eventEnd;
-        if (frame.endsEntry() && !frame.has(Frame.SKIP) && filter.isErased(frame)) {
+        if (frame.endsEntry()
+            && !frame.has(Frame.SKIP)
+            && (offsets.contains(start) || filter.isErased(frame))) {
           found.add(ErasedRange.of(start, Disk.read(file, start, (int) (frames.end() - start))));
         }
       }

@@ -1,6 +1,7 @@
 package dev.ringo.format.file;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
 import dev.ringo.format.file.EventCodec.Header;
 import dev.ringo.format.file.EventCodec.Headers;
 import dev.ringo.replication.Batch;
@@ -17,9 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +59,10 @@ public final class ChunkFile implements AutoCloseable {
 
   private final Path directory;
   private final List<Range> ranges = new ArrayList<>();
+
+  /** The ranges that a truncation has shortened, possibly to no entries. */
+  private final List<Range> shortened = new ArrayList<>();
+
   private final List<String> damage = new ArrayList<>();
   private ReplicaLog log = new ReplicaLog();
   private long lastEvent;
@@ -160,6 +168,7 @@ public final class ChunkFile implements AutoCloseable {
   private void truncateAfter(long index) {
     while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).last() > index) {
       Range last = ranges.remove(ranges.size() - 1);
+      shortened.add(last.upTo(index));
       if (last.first() <= index) {
         ranges.add(last.upTo(index));
       }
@@ -194,6 +203,42 @@ public final class ChunkFile implements AutoCloseable {
               .plus(range.epoch(), range.last() - range.first() + 1);
     }
     return epochRuns;
+  }
+
+  /** Returns the offsets of the selected entries that were truncated from the log. */
+  public Set<Long> findTruncated(Predicate<EntryScan> isSelected) throws IOException {
+    Set<Long> offsets = new HashSet<>();
+    for (Range range : shortened) {
+      offsets.addAll(find(range, range.last(), range.end(), isSelected));
+    }
+    return offsets;
+  }
+
+  /** Returns the offsets of the log's selected entries that are not known to be committed. */
+  public Set<Long> findUncommitted(Predicate<EntryScan> isSelected) throws IOException {
+    Set<Long> offsets = new HashSet<>();
+    for (Range range : ranges) {
+      if (range.last() > log.committed()) {
+        offsets.addAll(find(range, log.committed(), range.last(), isSelected));
+      }
+    }
+    return offsets;
+  }
+
+  private List<Long> find(Range range, long after, long upTo, Predicate<EntryScan> isSelected)
+      throws IOException {
+    List<Long> offsets = new ArrayList<>();
+    EntryScan scan = new EntryScan(read(range), 0);
+    try {
+      for (long index = range.first(); index <= upTo && scan.next(); index++) {
+        if (index > after && isSelected.test(scan)) {
+          offsets.add(range.offset() + scan.start());
+        }
+      }
+    } catch (DamagedEntryException e) {
+      // The indexes of the later entries are unknown.
+    }
+    return offsets;
   }
 
   public List<String> damage() {

@@ -3,7 +3,6 @@ package dev.ringo.maintenance.erasure;
 import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
@@ -21,6 +20,7 @@ import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
@@ -72,6 +72,9 @@ final class ErasurePass {
   private final KeyHints hints;
   private final Map<DomainName, KeysToErase> domains = new HashMap<>();
 
+  /** By domain and key hash, the latest {@link Erasure#upTo} of the erasures of versions. */
+  private final Map<DomainName, Map<String, Long>> versions = new HashMap<>();
+
   /** The numbers of each domain's chunks that have nothing to erase. */
   private final Map<DomainName, BitSet> ruledOut = new HashMap<>();
 
@@ -100,6 +103,13 @@ final class ErasurePass {
     this.local = local;
     this.replicas = new ReplicaActors(member, local, host);
     this.hints = hints;
+    unfinished.stream()
+        .filter(Erasure::isOfOneEntry)
+        .forEach(
+            it ->
+                versions
+                    .computeIfAbsent(it.domain(), any -> new HashMap<>())
+                    .merge(it.keyHash(), it.upTo(), Math::max));
     unfinished.stream()
         .collect(Collectors.groupingBy(Erasure::domain))
         .forEach(
@@ -234,11 +244,13 @@ final class ErasurePass {
         attempt(
             directory,
             chunk,
-            info ->
-                FileJournal.eraseQuarantined(
-                    directory,
-                    filter(chunk, info, directory, leftovers),
-                    derivedFileDeleter(chunk, directory)));
+            info -> {
+              DiscardedPuts discarded = discardedIn(chunk, info, directory);
+              FileJournal.eraseQuarantined(
+                  directory,
+                  filter(chunk, info, directory, discarded, leftovers),
+                  derivedFileDeleter(chunk, directory, discarded));
+            });
       }
     }
     return leftovers.remaining();
@@ -306,30 +318,59 @@ final class ErasurePass {
   }
 
   private boolean erasesVersionOf(CatalogEntry domain, byte[] key) {
-    String hash = Erasure.hash(domain.creation(), key);
-    return unfinished.stream().anyMatch(it -> it.isOfOneEntry() && it.keyHash().equals(hash));
+    return versions
+        .getOrDefault(domain.domain(), Map.of())
+        .containsKey(Erasure.hash(domain.creation(), key));
   }
 
-  private ErasureFilter filter(ChunkId chunk, ChunkInfo info, Path directory, Leftovers leftovers) {
+  private DiscardedPuts discardedIn(ChunkId chunk, ChunkInfo info, Path directory)
+      throws IOException {
+    Map<String, Long> upTo = versions.getOrDefault(info.domain(), Map.of());
+    return upTo.isEmpty()
+        ? DiscardedPuts.NONE
+        : DiscardedPuts.in(
+            directory,
+            member
+                .catalog()
+                .states()
+                .find(chunk)
+                .filter(any -> !isQuarantined(directory))
+                .map(ChunkState::inSync)
+                .orElse(List.of()),
+            entry ->
+                entry.id().seconds()
+                        <= upTo.getOrDefault(Erasure.hash(info.creation(), entry.key()), -1L)
+                    && !erased.isErased(info, entry));
+  }
+
+  private ErasureFilter filter(
+      ChunkId chunk, ChunkInfo info, Path directory, DiscardedPuts discarded, Leftovers leftovers) {
     return leftovers.observe(
-        info.domain(), chunk, directory, frame -> erased.isErased(info, frame));
+        info.domain(), chunk, directory, discarded, frame -> erased.isErased(info, frame));
   }
 
   /**
    * Returns a step that deletes derived files and blobs of erased entries. It comes before the
    * erasure: after a crash, the next pass would not find these files by the erased entries.
    */
-  private Consumer<List<ErasedRange>> derivedFileDeleter(ChunkId chunk, Path directory) {
+  private Consumer<List<ErasedRange>> derivedFileDeleter(
+      ChunkId chunk, Path directory, DiscardedPuts discarded) {
     BlobFiles values = local.blobs().orElseThrow().files();
     return ranges -> {
       try {
         for (String name : SealedIndexStore.FILES) {
           Files.deleteIfExists(directory.resolve(name));
         }
-        for (BlobRef blob : ranges.stream().flatMap(range -> range.blob().stream()).toList()) {
-          values.delete(chunk, blob.name());
-          // A saved tail has its own link.
-          Files.deleteIfExists(directory.resolve(blob.name()));
+        for (ErasedRange range : ranges.stream().filter(it -> it.blob().isPresent()).toList()) {
+          String blob = range.blob().orElseThrow().name();
+          // A discarded entry may have been appended again. If not, its blob is an orphan.
+          if (!discarded.offsets().contains(range.offset())) {
+            values.delete(chunk, blob);
+          }
+          if (isQuarantined(directory)) {
+            // A saved tail has its own link.
+            Files.deleteIfExists(directory.resolve(blob));
+          }
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -342,7 +383,11 @@ final class ErasurePass {
       throws IOException {
     leftovers.addBlobs(info.domain(), chunk);
     if (EventReader.existsIn(directory)) {
-      erase(chunk, filter(chunk, info, directory, leftovers), directory);
+      DiscardedPuts discarded = discardedIn(chunk, info, directory);
+      erase(
+          chunk,
+          filter(chunk, info, directory, discarded, leftovers),
+          derivedFileDeleter(chunk, directory, discarded));
     }
     if (leftovers.isDamaged(directory)) {
       // Reading the entries reports the damaged ones for repair.
@@ -352,12 +397,13 @@ final class ErasurePass {
     }
   }
 
-  private void erase(ChunkId chunk, ErasureFilter filter, Path directory) throws IOException {
+  private void erase(ChunkId chunk, ErasureFilter filter, Consumer<List<ErasedRange>> deleteDerived)
+      throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
     erased.countSearchedReplica();
     long startNanos = System.nanoTime();
     List<ErasedRange> ranges = new ArrayList<>();
-    Consumer<List<ErasedRange>> deleteDerived = derivedFileDeleter(chunk, directory);
+
     Replica.Erased notification = Replica.Erased.UNKNOWN;
     try {
       FileJournal.erase(

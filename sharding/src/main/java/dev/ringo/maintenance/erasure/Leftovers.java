@@ -3,6 +3,7 @@ package dev.ringo.maintenance.erasure;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasureFilter;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -15,11 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * The bytes that a pass cannot attribute to a key: damaged parts of files, and blobs without an
- * entry. They may be needed for a repair or by a put in flight, so they stay, and an erasure that
- * may cover them is not complete. Not thread-safe.
+ * The bytes that a pass cannot attribute to a key: damaged parts of files, entries that may yet be
+ * discarded, and blobs without an entry. They may be needed for a repair or by a put in flight, so
+ * they stay, and an erasure that may cover them is not complete. Not thread-safe.
  */
 final class Leftovers {
 
@@ -46,6 +48,9 @@ final class Leftovers {
   private static final String ORPHANED =
       "no entry references it yet, and it is deleted about an hour after its put";
 
+  private static final String OUT_OF_SYNC =
+      "it is out of sync, and has to catch up or, if it is quarantined, be deleted";
+
   private final Map<Path, Leftover> byFile = new HashMap<>();
   private final BlobFiles files;
 
@@ -65,8 +70,22 @@ final class Leftovers {
   }
 
   /** Returns a filter that also records what the search of a replica's directory finds. */
-  ErasureFilter observe(DomainName domain, ChunkId chunk, Path directory, ErasureFilter filter) {
+  ErasureFilter observe(
+      DomainName domain,
+      ChunkId chunk,
+      Path directory,
+      DiscardedPuts discarded,
+      ErasureFilter filter) {
+    if (discarded.mayGrow()) {
+      Path data = directory.resolve(EventReader.DATA_FILE);
+      byFile.put(data, new Leftover(domain, chunk, data, 0, OUT_OF_SYNC));
+    }
     return new ErasureFilter() {
+      @Override
+      public Set<Long> offsetsIn(long fileId) {
+        return fileId == discarded.fileId() ? discarded.offsets() : Set.of();
+      }
+
       @Override
       public boolean isErased(Frame entry) {
         boolean isErased = filter.isErased(entry);

@@ -12,7 +12,10 @@ import akka.stream.javadsl.Sink;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureFile;
 import dev.ringo.journal.FileJournal;
@@ -40,10 +43,15 @@ import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.LocalErasures;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Protocol;
 import dev.ringo.request.RequestSender;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
@@ -375,9 +383,75 @@ final class ErasedValuesTest {
       assertVersions(cluster, ids[0], ids[2]);
       awaitGone(node, "secret-3");
 
+      for (boolean isHeld : new boolean[] {true, false}) {
+        FailedResult.orThrow(
+            await(
+                client.changePolicy(NAME, List.of(PolicyChange.hold(key, isHeld)), AWAIT_TIMEOUT)));
+      }
       await(client.eraseVersion(NAME, key, ids[0], AWAIT_TIMEOUT));
       await(client.eraseVersion(NAME, key, ids[2], AWAIT_TIMEOUT));
       awaitGone(node, "secret", "report");
+    }
+  }
+
+  @Test
+  void theDiscardedAttemptOfAnErasedVersionLeavesAllFiles(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    ChunkId chunk = ChunkId.of(0, NAME);
+    byte[] key = bytes("report");
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      EntryId kept = ((Stored) await(client.put(NAME, key, new byte[300_000], options))).entry();
+
+      // The owner's next put truncates these entries of another epoch.
+      Services services = Services.of(cluster.system(0));
+      PublishedReplica replica = services.local().replicaOf(chunk).orElseThrow();
+      LogPosition end = replica.log().lastPosition();
+      byte[] entries =
+          ByteArrays.concat(
+              List.of(
+                  replica.stored().entryAt(end.index()).toByteArray(),
+                  Frame.encode(EntryId.at(1), 0, key, bytes("secret")),
+                  Frame.encode(EntryId.at(1), 0, bytes("j"), bytes("unrelated"))));
+      Batch batch = new Batch(end.epoch().next(0), end.index() + 1, 3, Batch.Kind.DATA, entries);
+      Protocol.Append append = new Protocol.Append(end.epoch(), end, List.of(batch), end.index());
+      services
+          .member()
+          .rpc()
+          .tell(
+              replica.replica().node(),
+              ReplicaHost.NAME,
+              new ReplicaHost.ForReplica(
+                  chunk, new Replica.Append(append, cluster.system(0).ignoreRef())));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () -> services.local().replicaOf(chunk).orElseThrow().log().last() == batch.last());
+      Path directory = ChunkFile.of(node.path(), NAME, 0);
+      Path outOfSync =
+          Files.createDirectory(node.path().resolve("damaged." + chunk + ".1")).resolve("data");
+      Files.copy(directory.resolve("data"), outOfSync);
+      EntryId retry = ((Stored) await(client.put(NAME, key, bytes("secret"), options))).entry();
+
+      CompletionStage<EraseResult> erasure = client.eraseVersion(NAME, key, retry, AWAIT_TIMEOUT);
+      ErasedKeys erased = services.local().erased();
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> erased.searchedReplicas() > 0);
+      synchronized (services.local().rewriteLock()) {
+        assertThat(erased.unfinished()).isNotEmpty();
+        assertThat(Files.readString(outOfSync, StandardCharsets.ISO_8859_1)).contains("secret");
+        Files.delete(outOfSync);
+      }
+      assertThat(((Erased) await(erasure)).report().done()).hasSize(1);
+
+      awaitGone(node, "secret");
+      assertVersions(cluster, kept);
+      assertThat(BlobFiles.blobsIn(directory)).hasSize(1);
+      Path tail = node.path().toFile().listFiles((in, name) -> name.endsWith("-tail"))[0].toPath();
+      assertThat(filesIn(tail)).contains("unrelated");
+      assertThat(BlobFiles.blobsIn(tail)).isEmpty();
     }
   }
 
