@@ -10,7 +10,12 @@ import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.maintenance.retention.Dependents;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
 import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
@@ -23,14 +28,18 @@ import dev.ringo.objects.search.LiveEntry;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.request.object.Content;
+import dev.ringo.request.object.ObjectLog;
 import dev.ringo.request.object.VersionRemovals;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -51,6 +60,9 @@ public final class PartExpiry implements Dependents {
   /** After this time, other domains get their turn. */
   private static final Duration TIME_SLICE = Duration.ofSeconds(1);
 
+  private static final int PAGE_SIZE = 1000;
+
+  private final ClusterView view;
   private final ObjectStore store;
   private final Bucket bucket;
   private final long chunk;
@@ -61,6 +73,9 @@ public final class PartExpiry implements Dependents {
 
   /** The uploads with a part in the chunk and no end there. Bounded by the chunk's entries. */
   private final Set<Reference> pending = new LinkedHashSet<>();
+
+  /** The position before which the first pending upload has no end. */
+  private ScanCursor scanned;
 
   /** Reads a closed replica's entries, without their blobs. */
   public PartExpiry(
@@ -73,6 +88,8 @@ public final class PartExpiry implements Dependents {
     bucket = new Bucket(domain, member.catalog().policy(domain));
     chunk = replica.info().number();
     this.local = local;
+    view = member.view();
+    scanned = new ScanCursor(chunk + 1, 1);
     if (!readOn(replica)) {
       LOG.warn(
           "The expiry of chunk {} of {} waits for the repair of entry {}", chunk, domain, next);
@@ -120,11 +137,60 @@ public final class PartExpiry implements Dependents {
     Iterator<Reference> uploads = pending.iterator();
     while (uploads.hasNext() && System.nanoTime() - end < 0 && remove(uploads.next(), isDue, end)) {
       uploads.remove();
+      scanned = new ScanCursor(chunk + 1, 1);
     }
     return pending.isEmpty();
   }
 
   private boolean remove(Reference upload, LongPredicate isDue, long endNanos) {
+    try {
+      return removeVersions(upload, isDue, endNanos);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ReadException failed
+          && failed.failure().equals(Failure.KEY_DAMAGED)
+          && view.missingNodes().isEmpty()) {
+        return scanForEnd(upload, isDue);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns whether an upload is aborted or its object is due, if a lost entry fails the searches
+   * of its key. Such an object cannot be removed, so it is unreadable until its manifest expires
+   * too.
+   */
+  private boolean scanForEnd(Reference upload, LongPredicate isDue) {
+    byte[] key = upload.key().getBytes(UTF_8);
+    for (long end = System.nanoTime() + REQUEST_TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
+      if (await(store.log().isLost(bucket.name(), scanned))) {
+        scanned = new ScanCursor(scanned.chunk(), scanned.index() + 1);
+        continue;
+      }
+      ScanResult.Page page =
+          (ScanResult.Page)
+              FailedResult.orThrow(await(store.log().heads(bucket.name(), scanned, PAGE_SIZE)));
+      Optional<ObjectEntry> outcome =
+          page.entries().stream()
+              .filter(it -> Arrays.equals(it.key(), key))
+              .map(it -> ObjectLog.entryOf(it.value()))
+              .filter(
+                  it ->
+                      it.kind() != EntryKind.PART
+                          && Upload.idOf(it).equals(Optional.of(upload.upload())))
+              .findFirst();
+      if (outcome.isPresent()) {
+        return outcome.get().kind() == EntryKind.ABORT || isDue.test(outcome.get().id().seconds());
+      }
+      scanned = page.next();
+      if (page.more().isEmpty()) {
+        await(store.log().append(bucket.name(), key, Content.EMPTY, Upload.endOf(upload.upload())));
+      }
+    }
+    return false;
+  }
+
+  private boolean removeVersions(Reference upload, LongPredicate isDue, long endNanos) {
     await(store.uploads(bucket).abort(upload.key(), upload.upload()));
     byte[] key = upload.key().getBytes(UTF_8);
     do {

@@ -24,6 +24,12 @@ public record Failure(Reason reason, String message) {
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 
+  /** A search has met a damaged entry, and no replica has answered it in time. */
+  public static final Failure KEY_DAMAGED =
+      new Failure(
+          Reason.TIMEOUT,
+          "timed out waiting for the repair of a damaged entry that may belong to the key");
+
   public static final Failure NAME_LOOKUP_TIMEOUT =
       new Failure(Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
 

@@ -412,7 +412,19 @@ final class MultipartUploadsTest {
     Services.of(cluster.system(0)).local().requestSeal(chunk);
     List<PublishedReplica> replicas =
         IntStream.range(0, 3).mapToObj(node -> awaitClosed(node, 0)).toList();
-    for (int node = 0; node < damagedReplicas; node++) {
+    damageLast(key, chunk, damagedReplicas);
+
+    PartExpiry expiry = expiryOf(replicas.get(0));
+    try {
+      Awaitility.await().atMost(TIMEOUT).until(() -> expiry.remove(second -> true));
+      assertThat(kinds(Upload.indexKey(key))).endsWith(EntryKind.ABORT);
+    } finally {
+      await(cluster.client(0).delete(bucket.name(), TIMEOUT));
+    }
+  }
+
+  private static void damageLast(String key, ChunkId chunk, int replicas) throws IOException {
+    for (int node = 0; node < replicas; node++) {
       Path data =
           FileJournal.directory(cluster.system(node))
               .resolve(chunk.directoryName())
@@ -422,11 +434,27 @@ final class MultipartUploadsTest {
         file.write(0);
       }
     }
+  }
 
-    PartExpiry expiry = expiryOf(replicas.get(0));
+  @Test
+  void anEntryThatWasLostBeforeItWasIndexedDoesNotStopExpiry() throws IOException {
+    String key = "the key of a lost entry";
+    Upload upload = begin(key);
+    SortedMap<Integer, String> etags = putParts(upload, new byte[1]);
+    putParts(begin(key), new byte[1]);
+    Services.of(cluster.system(0)).local().requestSeal(ChunkId.of(0, bucket.name()));
+    PartExpiry expiry = expiryOf(awaitClosed(0, 0));
+    await(complete(0, upload, etags));
+    await(
+        store(0)
+            .log()
+            .append(
+                bucket.name(), key.getBytes(UTF_8), Content.EMPTY, Upload.endOf(EntryId.at(1))));
+    damageLast(key, ChunkId.of(1, bucket.name()), 3);
+
     try {
+      assertThat(expiry.remove(second -> false)).isFalse();
       Awaitility.await().atMost(TIMEOUT).until(() -> expiry.remove(second -> true));
-      assertThat(kinds(Upload.indexKey(key))).endsWith(EntryKind.ABORT);
     } finally {
       await(cluster.client(0).delete(bucket.name(), TIMEOUT));
     }

@@ -163,10 +163,14 @@ public final class ObjectLog {
         .thenApply(Optional::isPresent);
   }
 
+  /** Returns the heads of some entries from a position on, without delaying compaction. */
+  public CompletionStage<ScanResult> heads(DomainName domain, ScanCursor from, int max) {
+    return scans.unrecordedHeads(domain, Scan.of(from), max, options.skippingExpired());
+  }
+
   /** Returns the keys of some of the first entries of a chunk, without delaying compaction. */
   public CompletionStage<List<byte[]>> firstKeys(DomainName domain, long chunk, int max) {
-    return scans
-        .unrecordedHeads(domain, Scan.of(new ScanCursor(chunk, 1)), max, options.skippingExpired())
+    return heads(domain, new ScanCursor(chunk, 1), max)
         .thenApply(
             result ->
                 ((ScanResult.Page) FailedResult.orThrow(result))

@@ -12,6 +12,7 @@ import dev.ringo.request.Messenger;
 import dev.ringo.request.SingleRequest;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
+import dev.ringo.storage.log.Selection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -243,6 +244,9 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   protected ChunkRead timedOut() {
     if (isUnsorted) {
       return new ChunkRead.Failed(UNSORTED);
+    }
+    if (isDamaged && read.selection().kind() == Selection.Kind.SEARCHES) {
+      return new ChunkRead.Failed(Failure.KEY_DAMAGED);
     }
     if (isDamaged && read.selection().isScan()) {
       ScanCursor position = new ScanCursor(read.number(), read.from());
