@@ -84,7 +84,7 @@ class Damaged(RingoError):
     """Stored data is corrupt. ``locations`` describes each corrupt region.
 
     For a stream, ``next`` is the cursor of an entry that no replica can read. To skip the entry, increment the index
-    after the colon (``0:4`` becomes ``0:5``).
+    and omit the tag (``0:4:5c1e90ab`` becomes ``0:5``).
     """
 
     def __init__(self, locations: List[str]) -> None:

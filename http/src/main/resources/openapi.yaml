@@ -1077,7 +1077,7 @@ components:
     from:
       in: query
       name: from
-      description: The cursor to start from, CHUNK:INDEX, as returned in `next`
+      description: The cursor to start from, as returned in `next`, or CHUNK:INDEX
       schema:
         type: string
     to:

@@ -73,6 +73,14 @@ public record EpochRuns(List<Run> runs, long last) {
     return index >= last ? this : new EpochRuns(runs.subList(0, runAt(index) + 1), index);
   }
 
+  /**
+   * Omits the runs that end before an index, except the last. Their epochs become {@link
+   * Epoch#NONE}.
+   */
+  public EpochRuns from(long index) {
+    return new EpochRuns(runs.subList(Math.max(0, runAt(index)), runs.size()), last);
+  }
+
   /** Returns the index of the last entry that both logs have in common; 0 if there is none. */
   public long commonWith(EpochRuns other) {
     long index = Math.min(last, other.last);

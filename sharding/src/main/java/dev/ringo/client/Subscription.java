@@ -10,9 +10,9 @@ import java.util.function.BiFunction;
 
 /**
  * A consumer of all entries of a domain that resumes from its last offset after a restart. The
- * offset is stored in a table under the subscription's name, as text such as {@code 0:17}, followed
- * by a space and the domain's creation id, and for {@link #exactlyOnce} by a line feed and the
- * state. A domain that was deleted and re-created is read from the beginning.
+ * offset is stored in a table under the subscription's name, as text such as {@code 0:17:5c1e90ab},
+ * followed by a space and the domain's creation id, and for {@link #exactlyOnce} by a line feed and
+ * the state. A domain that was deleted and re-created is read from the beginning.
  *
  * <p>The streams never complete. They fail with a {@link dev.ringo.model.ReadException} if the
  * domain or the table is unavailable, or if another stream with the same name has saved an offset.
@@ -22,7 +22,9 @@ import java.util.function.BiFunction;
  * dev.ringo.model.Failure.Reason#INCOMPLETE} while missing nodes may have the next entries, and
  * with {@link dev.ringo.model.Failure.Reason#EXPIRED} if those have expired. To continue anyway,
  * give the domain {@link dev.ringo.model.GetOptions#allowingPartial} or {@link
- * dev.ringo.model.GetOptions#skippingExpired}.
+ * dev.ringo.model.GetOptions#skippingExpired}. They fail with {@link
+ * dev.ringo.model.Failure.Reason#INVALID} if the cluster has lost entries that they had read:
+ * delete the offset to start over, or replace its cursor.
  */
 public interface Subscription<K, V> {
 

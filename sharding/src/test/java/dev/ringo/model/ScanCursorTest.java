@@ -13,8 +13,9 @@ final class ScanCursorTest {
   @Property
   void aCursorRoundTrips(
       @ForAll @LongRange(min = 0, max = 999_999_999) long chunk,
-      @ForAll @LongRange(min = 1, max = 999_999_999) long index) {
-    ScanCursor cursor = new ScanCursor(chunk, index);
+      @ForAll @LongRange(min = 1, max = 999_999_999) long index,
+      @ForAll int tag) {
+    ScanCursor cursor = new ScanCursor(chunk, index, tag);
     assertThat(ScanCursor.parse(cursor.toString())).contains(cursor);
   }
 

@@ -95,7 +95,8 @@ final class DomainStream implements MicroBatchStream {
                     gaps,
                     chunk == from.chunk() ? from : new Position(chunk, 1),
                     chunk == to.chunk() ? to : new Position(chunk + 1, 1)))
-        .filter(part -> part.from().compareTo(part.end()) < 0)
+        // If only the tags differ, the read has the gateway check the first.
+        .filter(part -> !part.from().equals(part.end()))
         .map(PartOfDomain::new)
         .toArray(InputPartition[]::new);
   }

@@ -11,12 +11,19 @@ import org.apache.spark.sql.connector.read.streaming.Offset;
  *
  * @param chunk from 0
  * @param index of the next entry in the chunk, from 1
+ * @param tag the rest of a gateway's cursor, with its colon, by which the gateway detects lost
+ *     entries. May be empty. The order ignores it
  */
-record Position(long chunk, long index) implements Comparable<Position>, Serializable {
+record Position(long chunk, long index, String tag) implements Comparable<Position>, Serializable {
 
-  private static final Pattern TEXT = Pattern.compile("\"?(\\d{1,9}):([1-9]\\d{0,14})\"?");
+  private static final Pattern TEXT =
+      Pattern.compile("\"?(\\d{1,9}):([1-9]\\d{0,14})((?::[0-9a-f]{8})?)\"?");
   private static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::chunk).thenComparingLong(Position::index);
+
+  Position(long chunk, long index) {
+    this(chunk, index, "");
+  }
 
   /** Parses a position such as {@code 3:17}, optionally quoted as a JSON string. */
   static Position parse(String text) {
@@ -27,7 +34,8 @@ record Position(long chunk, long index) implements Comparable<Position>, Seriali
               + " is not a position in a domain: expected a chunk number and an index, such as"
               + " 3:17");
     }
-    return new Position(Long.parseLong(position.group(1)), Long.parseLong(position.group(2)));
+    return new Position(
+        Long.parseLong(position.group(1)), Long.parseLong(position.group(2)), position.group(3));
   }
 
   @Override
@@ -37,7 +45,7 @@ record Position(long chunk, long index) implements Comparable<Position>, Seriali
 
   @Override
   public String toString() {
-    return chunk + ":" + index;
+    return chunk + ":" + index + tag;
   }
 
   Offset offset() {

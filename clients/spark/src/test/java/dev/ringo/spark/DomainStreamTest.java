@@ -21,4 +21,19 @@ final class DomainStreamTest {
     assertThatThrownBy(() -> stream.planInputPartitions(checkpoint, new Position(0, 5).offset()))
         .hasMessageContaining("d ends at 0:5, before the checkpoint at 3:17");
   }
+
+  @Test
+  void aCheckpointReachesTheGatewayWithItsTag() {
+    DomainStream stream =
+        new DomainStream(
+            new Gateways("d", "node", "", ""),
+            new AllowedGaps(false, false),
+            null,
+            new Position(0, 1));
+    Offset checkpoint = stream.deserializeOffset("3:17:0000000a");
+    assertThat(stream.planInputPartitions(checkpoint, stream.deserializeOffset("3:17:0000000b")))
+        .singleElement()
+        .asString()
+        .contains("from=3:17:0000000a");
+  }
 }

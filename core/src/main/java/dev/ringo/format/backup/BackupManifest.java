@@ -54,15 +54,9 @@ public record BackupManifest(
    * @param size the size of the file in bytes
    * @param cursor the cursor at which it ends
    * @param from the cursor at which it starts, unless that is the end of the previous object
-   * @param lastEntry the id of its last entry; may be empty in a table
    */
   public record StoredObject(
-      String name,
-      long size,
-      long entries,
-      String cursor,
-      Optional<String> from,
-      Optional<String> lastEntry) {}
+      String name, long size, long entries, String cursor, Optional<String> from) {}
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {
@@ -146,8 +140,7 @@ public record BackupManifest(
         number(fields, "size"),
         number(fields, "entries"),
         field(fields, "next", String.class),
-        Optional.ofNullable(fields.get("from")).map(Object::toString),
-        Optional.ofNullable(fields.get("last")).map(Object::toString));
+        Optional.ofNullable(fields.get("from")).map(Object::toString));
   }
 
   private static Map<?, ?> parseLine(String line) throws IOException {
@@ -195,7 +188,6 @@ public record BackupManifest(
     fields.put("entries", object.entries());
     fields.put("next", object.cursor());
     object.from().ifPresent(from -> fields.put("from", from));
-    object.lastEntry().ifPresent(id -> fields.put("last", id));
     return fields;
   }
 

@@ -32,8 +32,7 @@ final class BackupManifestTest {
     BackupManifest manifest = read(MANIFEST);
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
-            new BackupManifest.StoredObject(
-                OBJECT, 5_000_000_000L, 4, "0:5", Optional.empty(), Optional.empty()));
+            new BackupManifest.StoredObject(OBJECT, 5_000_000_000L, 4, "0:5", Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);

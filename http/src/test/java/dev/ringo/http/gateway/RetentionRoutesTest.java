@@ -71,7 +71,7 @@ final class RetentionRoutesTest {
     post("/mon/data/idle/k");
 
     assertThat(node.send("GET", list, "").text())
-        .containsPattern("\"next\":\"0:[3-9]\"")
+        .containsPattern("\"next\":\"0:[3-9]:[0-9a-f]{8}\"")
         .contains("\"retention\":{\"keep\":\"9d\",\"holds\":[],\"expired\":0}");
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.node.backup.Backup.Part;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -60,9 +58,6 @@ final class Archiver {
 
   /** Number of lost values after which the rest of a chunk is skipped. */
   private static final int MAX_LOST_VALUES = 100;
-
-  /** Number of control records after its last entry beyond which a chunk is read again. */
-  private static final int MAX_CONTROL_RECORDS = 32;
 
   /** Number of unreadable ranges that are named for a domain. */
   private static final int MAX_NAMED = 10;
@@ -170,13 +165,12 @@ final class Archiver {
 
   private void completeDomain(Part part, Expiry expiry) throws IOException {
     long newest = part.options().chunks().orElseThrow() - 1;
-    ReadPlan plan = new ReadPlan(part.pieces(), checkpoints(part), newest, expiry);
-    Set<Long> changed = changedChunks(part, plan);
-    if (!changed.isEmpty()) {
-      part.pieces().removeIf(piece -> changed.contains(piece.lastChunk()));
-      plan = new ReadPlan(part.pieces(), Map.of(), newest, expiry);
-    }
-    List<Gap> gaps = fillGaps(part, plan);
+    // A loss may reach back over several pieces.
+    List<Piece> diverged;
+    do {
+      diverged = divergedEnds(part, new ReadPlan(part.pieces(), Map.of(), newest, expiry));
+    } while (part.pieces().removeAll(diverged));
+    List<Gap> gaps = fillGaps(part, new ReadPlan(part.pieces(), checkpoints(part), newest, expiry));
     if (!gaps.isEmpty()) {
       String ranges =
           gaps.stream()
@@ -193,41 +187,37 @@ final class Archiver {
   }
 
   /**
-   * Returns the chunks that cannot be continued. If all replicas lost the end of a log, as in a
+   * Returns the pieces that cannot be continued. If all replicas lost the end of a log, as in a
    * power failure, new entries take the indexes of entries that the backup already has.
    */
-  private Set<Long> changedChunks(Part part, ReadPlan plan) throws IOException {
+  private List<Piece> divergedEnds(Part part, ReadPlan plan) throws IOException {
     Set<DomainPosition> continued =
         plan.ranges().stream()
             .map(ReadPlan.Range::from)
-            .filter(from -> !from.isChunkStart() && !idle.endsAt(part.options(), from))
+            .filter(from -> !idle.endsAt(part.options(), from))
             .collect(Collectors.toSet());
-    Set<Long> changed = new HashSet<>();
+    List<Piece> diverged = new ArrayList<>();
     for (Piece piece : plan.reused()) {
-      if (continued.contains(piece.next())
-          && piece.lastEntry().isPresent()
-          && hasLostItsEnd(part, piece)) {
-        changed.add(piece.lastChunk());
+      if (continued.contains(piece.next()) && hasDiverged(part, piece)) {
+        diverged.add(piece);
       }
     }
-    return changed;
+    return diverged;
   }
 
-  /** Whether the last entry of a piece is no longer just before the piece's end. */
-  private boolean hasLostItsEnd(Part part, Piece piece) throws IOException {
-    DomainPosition end = piece.next();
-    for (long back = 1; back <= MAX_CONTROL_RECORDS + 1 && back < end.index(); back++) {
-      DomainPosition from = DomainPosition.at(end.chunk(), end.index() - back);
-      try (EntrySource probe = open(part, from, "&limit=1")) {
-        if (probe.next().map(entry -> entry.id().toString()).equals(piece.lastEntry())) {
-          return false;
-        }
-      } catch (CommandFailure e) {
-        // The log ends before the cursor. Any other failure is left to the read that follows.
-        return counted(e).code().equals("invalid");
-      }
+  /** Whether the gateway refuses the cursor at the end of a piece. */
+  private boolean hasDiverged(Part part, Piece piece) throws IOException {
+    if (!piece.next().hasTag()) {
+      return false;
     }
-    return true;
+    // With 'partial', it does not wait for an offline chunk.
+    try (EntrySource probe = open(part, piece.next(), "&limit=1&partial")) {
+      probe.next();
+      return false;
+    } catch (CommandFailure e) {
+      // Any other failure is left to the read that follows.
+      return counted(e).code().equals("invalid");
+    }
   }
 
   /** Reads the ranges that a domain lacks, several in parallel. Returns those that remain. */
@@ -299,15 +289,17 @@ final class Archiver {
     return failure;
   }
 
-  /** Returns the objects of interrupted backups by their start. */
-  private Map<DomainPosition, Piece> checkpoints(Part part) {
+  /** Returns the objects of interrupted backups by their start, unless they have lost entries. */
+  private Map<DomainPosition, Piece> checkpoints(Part part) throws IOException {
     Map<DomainPosition, Piece> byStart = new HashMap<>();
     for (Part checkpoint : before.checkpointsOf(part.options())) {
       if (checkpoint.options().from().isPresent()) {
         DomainPosition from = DomainPosition.at(checkpoint.options().from().get());
-        checkpoint.pieces().stream()
-            .filter(piece -> from.isBefore(piece.next()))
-            .forEach(piece -> byStart.put(from, piece.spanning(from, piece.next())));
+        for (Piece piece : checkpoint.pieces()) {
+          if (from.isBefore(piece.next()) && !hasDiverged(part, piece)) {
+            byStart.put(from, piece.spanning(from, piece.next()));
+          }
+        }
       }
     }
     return byStart;
@@ -428,7 +420,9 @@ final class Archiver {
     String to = range.isLast() ? "" : "&to=" + nextChunk;
     List<Piece> pieces = new ArrayList<>();
     List<Gap> gaps = new ArrayList<>();
-    DomainPosition from = range.from();
+    // With its tag, the start of a chunk could not be read while the previous chunk is offline.
+    DomainPosition from =
+        range.from().isChunkStart() ? DomainPosition.at(range.from().chunk(), 1) : range.from();
     while (gaps.size() < MAX_LOST_VALUES) {
       Optional<CommandFailure> lostValue;
       try {
@@ -519,7 +513,7 @@ final class Archiver {
     private final boolean isTable;
     private Optional<Entry> entry = Optional.empty();
     private Optional<CommandFailure> failure = Optional.empty();
-    private Optional<EntryId> lastEntry = Optional.empty();
+
     private boolean isAtEnd;
     private long length;
     private long count;
@@ -560,8 +554,7 @@ final class Archiver {
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
-      return new Piece(
-          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
+      return new Piece(object.name(), object.size(), count, start, next);
     }
 
     private void writeTo(OutputStream out) throws IOException {
@@ -573,7 +566,6 @@ final class Archiver {
           throw new UnreadableValue(count, e);
         }
         long added = (long) current.head().length + current.length();
-        lastEntry = Optional.of(current.id());
         count++;
         length += added;
         reportBytes(added);

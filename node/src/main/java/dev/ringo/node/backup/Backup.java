@@ -59,36 +59,23 @@ record Backup(
    *
    * @param from the position in the domain from which it has all entries
    * @param next the position in the domain after these entries
-   * @param lastEntry the id of its last entry, if that was recorded
    */
-  record Piece(
-      String object,
-      long size,
-      long entries,
-      DomainPosition from,
-      DomainPosition next,
-      Optional<String> lastEntry) {
-
-    /** Creates a piece without a recorded last entry. */
-    Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
-      this(object, size, entries, from, next, Optional.empty());
-    }
+  record Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = DomainPosition.at(stored.cursor());
-      return new Piece(
-          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
+      return new Piece(stored.name(), stored.size(), stored.entries(), from, next);
     }
 
     private StoredObject toStored(DomainPosition previous) {
       Optional<String> afterGap =
           from.equals(previous) ? Optional.empty() : Optional.of(from.cursor());
-      return new StoredObject(object, size, entries, next.cursor(), afterGap, lastEntry);
+      return new StoredObject(object, size, entries, next.cursor(), afterGap);
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {
-      return new Piece(object, size, entries, start, end, lastEntry);
+      return new Piece(object, size, entries, start, end);
     }
 
     long lastChunk() {

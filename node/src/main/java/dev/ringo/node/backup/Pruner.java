@@ -244,12 +244,15 @@ final class Pruner {
         .toList();
   }
 
-  /** A sealed chunk cannot gain entries, so two gapless reads with equal counts are equal. */
+  /**
+   * A sealed chunk cannot gain entries, so two gapless reads with equal counts are equal, if the
+   * tags at their ends show the same seal.
+   */
   private static boolean isSameSealedChunk(List<Piece> one, List<Piece> other) {
     return isGapless(one)
         && isGapless(other)
         && one.get(0).from().equals(other.get(0).from())
-        && Part.endOf(one).equals(Part.endOf(other))
+        && Part.endOf(one).cursor().equals(Part.endOf(other).cursor())
         && Part.endOf(one).isChunkStart()
         && one.stream().mapToLong(Piece::entries).sum()
             == other.stream().mapToLong(Piece::entries).sum();

@@ -1,8 +1,12 @@
 package dev.ringo.node.bulk;
 
 import java.util.Comparator;
+import java.util.Objects;
 
-/** A position in a domain: a cursor of the gateway, and the number of entries read after it. */
+/**
+ * A position in a domain: a cursor of the gateway, and the number of entries read after it.
+ * Equality and order ignore the cursor's tag.
+ */
 public record DomainPosition(String cursor, long after) implements Comparable<DomainPosition> {
 
   public static final DomainPosition FIRST = new DomainPosition("0:1", 0);
@@ -17,7 +21,12 @@ public record DomainPosition(String cursor, long after) implements Comparable<Do
 
   /** Returns the index of the cursor in its chunk. */
   public long index() {
-    return Long.parseLong(cursor.substring(cursor.indexOf(':') + 1));
+    return Long.parseLong(cursor.split(":", 3)[1]);
+  }
+
+  /** Whether the gateway refuses the cursor if entries before it were lost. */
+  public boolean hasTag() {
+    return cursor.indexOf(':') != cursor.lastIndexOf(':');
   }
 
   public boolean isChunkStart() {
@@ -34,6 +43,16 @@ public record DomainPosition(String cursor, long after) implements Comparable<Do
         .thenComparingLong(DomainPosition::index)
         .thenComparingLong(DomainPosition::after)
         .compare(this, other);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof DomainPosition position && compareTo(position) == 0;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(chunk(), index(), after);
   }
 
   /** Returns the number of the position's chunk in the domain. */

@@ -386,15 +386,36 @@ final class BackupCommandsTest {
     assertThat(keys()).isEqualTo("abc");
   }
 
+  private void refuse(String cursor) {
+    gateway.on(
+        "GET /mon/data/d?raw&from=" + cursor + "&limit=1&partial",
+        400,
+        "{\"code\":\"invalid\",\"message\":\"lost\"}");
+  }
+
+  @Test
+  void aLossThatSpansChunksIsReadAgainFromTheLastValidCursor() throws IOException {
+    threeChunks("");
+    entries("0:1&to=1", "1:1:0000000a", "a");
+    entries("1:1&to=2", "2:1:0000000b", "b");
+    entries("2:1", "2:2:0000000c", "c");
+    backup(3);
+    refuse("2:2:0000000c");
+    refuse("2:1:0000000b");
+    entries("1:1:0000000a&limit=1&partial", "1:2:0000000d", "x");
+    entries("1:1&to=2", "2:1:0000000d", "x");
+    entries("2:1", "2:2:0000000e", "c");
+    assertThat(tryBackup("--keep", "1").err()).contains("the last with lost data of d");
+    assertThat(keys()).isEqualTo("axc");
+  }
+
   /** All replicas lose b in a power failure, and x takes its index. */
   @Test
   void aLogThatLostItsEndIsReadAgainAndTheLostEntriesAreNotPruned() throws IOException {
-    entries("0:1", "0:3", "a", "b");
+    entries("0:1", "0:3:0000000a", "a", "b");
     backup(2);
-    entries("0:1", "0:4", "a", "x", "y");
-    entries("0:1&limit=1", "0:2", "a");
-    entries("0:2&limit=1", "0:3", "x");
-    entries("0:3", "0:4", "y");
+    entries("0:1", "0:4:0000000b", "a", "x", "y");
+    refuse("0:3:0000000a");
     assertThat(tryBackup("--keep", "1").err()).contains("the last with lost data of d");
     assertThat(keys()).isEqualTo("axy");
     assertThat(files("backups")).hasSize(2);

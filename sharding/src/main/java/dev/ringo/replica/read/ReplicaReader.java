@@ -16,6 +16,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
@@ -153,10 +154,23 @@ public final class ReplicaReader {
    * @param upTo the last index that was scanned
    * @param chunks minimum number of chunks in the domain. Includes later chunks than this one only
    *     if this one is sealed, and then it has no entries after {@code upTo}
+   * @param epochs for a scan, those of the scanned indexes and the one before them. They end at the
+   *     seal
    */
   public record ReadReply(
-      long request, ReadStatus status, List<byte[]> frames, long next, long upTo, long chunks)
+      long request,
+      ReadStatus status,
+      List<byte[]> frames,
+      long next,
+      long upTo,
+      long chunks,
+      EpochRuns epochs)
       implements DataMessage, Reply {
+
+    public ReadReply(
+        long request, ReadStatus status, List<byte[]> frames, long next, long upTo, long chunks) {
+      this(request, status, frames, next, upTo, chunks, EpochRuns.EMPTY);
+    }
 
     public static ReadReply failed(long request, ReadStatus status) {
       return new ReadReply(request, status, List.of(), 0, 0, 0);
@@ -359,10 +373,20 @@ public final class ReplicaReader {
           found.frames(),
           found.next(),
           upTo,
-          isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks());
+          isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
+          read.selection().isScan()
+              ? epochsOf(replica, read.from() - 1, found.next() > 0 ? found.next() - 1 : upTo)
+              : EpochRuns.EMPTY);
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }
+  }
+
+  private static EpochRuns epochsOf(PublishedReplica replica, long first, long last) {
+    return replica
+        .log()
+        .upTo(replica.seal() > 0 ? Math.min(last, replica.seal()) : last)
+        .from(first);
   }
 
   private static StoredLog.Found find(

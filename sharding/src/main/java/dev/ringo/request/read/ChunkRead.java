@@ -15,6 +15,8 @@ import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.read.KeyPage;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,10 +103,28 @@ public sealed interface ChunkRead {
    * @param next the index from which to continue, 0 if there are no more
    * @param upTo the last index that was searched
    * @param chunks lower bound on the domain's chunk count
+   * @param epochs see {@link ReadReply}
    */
   record Scanned(
-      List<ScanResult.Entry> entries, long next, long upTo, long chunks, boolean mayBeIncomplete)
-      implements ChunkRead {}
+      List<ScanResult.Entry> entries,
+      long next,
+      long upTo,
+      long chunks,
+      boolean mayBeIncomplete,
+      EpochRuns epochs)
+      implements ChunkRead {
+
+    /** Returns a position in this chunk; without a tag if the page begins after it. */
+    public ScanCursor cursorAt(long chunk, long index) {
+      return cursorOf(chunk, index, epochs);
+    }
+
+    /** Returns the start of the next chunk, for a page that reaches the end of this one. */
+    public ScanCursor cursorAfter(long chunk) {
+      return ScanCursor.of(
+          chunk + 1, 1, mayBeIncomplete ? Epoch.NONE : epochs.lastPosition().epoch());
+    }
+  }
 
   /** The result of a scan of a chunk that has expired. */
   record Expired() implements ChunkRead {}
@@ -140,7 +160,7 @@ public sealed interface ChunkRead {
   static ChunkRead unknown(ReadRequest read, long chunks) {
     return switch (read.selection().kind()) {
       case KEY, NEWEST -> new Values(List.of(), 0, 0, chunks, true);
-      case ALL, HEADS -> new Scanned(List.of(), 0, 0, chunks, true);
+      case ALL, HEADS -> new Scanned(List.of(), 0, 0, chunks, true, EpochRuns.EMPTY);
       case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, true);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, true);
     };
@@ -223,10 +243,17 @@ public sealed interface ChunkRead {
         EntryScan scan = scanOf(bytes, isErased);
         entries.add(
             new ScanResult.Entry(
-                scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
+                scan.frame().key(),
+                valueOf(read, scan),
+                cursorOf(read.number(), index, reply.epochs())));
       }
     }
-    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
+    return new Scanned(
+        entries, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete, reply.epochs());
+  }
+
+  private static ScanCursor cursorOf(long chunk, long index, EpochRuns epochs) {
+    return ScanCursor.of(chunk, index, epochs.epochAt(Math.min(index - 1, epochs.last())));
   }
 
   private static EntryScan scanOf(byte[] bytes, Predicate<Frame> isErased) {

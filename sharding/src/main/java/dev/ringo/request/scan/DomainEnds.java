@@ -15,6 +15,7 @@ import dev.ringo.replica.ReplicaBounds.Ends;
 import dev.ringo.replica.ReplicaBounds.GetEnds;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.LogPosition;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -49,7 +50,7 @@ public record DomainEnds(ClusterView view, NodeRpc rpc, Catalog catalog, Duratio
                     : completedFuture(Map.of()));
   }
 
-  private CompletionStage<Map<ChunkId, Long>> ask(List<ChunkInfo> chunks) {
+  private CompletionStage<Map<ChunkId, ScanCursor>> ask(List<ChunkInfo> chunks) {
     List<ChunkId> ids = chunks.stream().map(ChunkInfo::id).toList();
     List<ChunkState> states =
         ids.stream().flatMap(id -> catalog.states().find(id).stream()).toList();
@@ -63,15 +64,16 @@ public record DomainEnds(ClusterView view, NodeRpc rpc, Catalog catalog, Duratio
         .thenApply(replies -> agreed(states, replies));
   }
 
-  /** Returns an index from which a chunk has no user entries, if its in-sync replicas agree. */
-  public static Map<ChunkId, Long> agreed(List<ChunkState> states, List<Optional<Ends>> replies) {
+  /** Returns a position from which a chunk has no user entries, if its in-sync replicas agree. */
+  public static Map<ChunkId, ScanCursor> agreed(
+      List<ChunkState> states, List<Optional<Ends>> replies) {
     Map<ChunkId, List<End>> usable =
         replies.stream()
             .flatMap(Optional::stream)
             .flatMap(reply -> reply.replicas().stream())
             .filter(End::isUsable)
             .collect(Collectors.groupingBy(End::chunk));
-    Map<ChunkId, Long> ends = new HashMap<>();
+    Map<ChunkId, ScanCursor> ends = new HashMap<>();
     for (ChunkState state : states) {
       List<End> inSync =
           usable.getOrDefault(state.info().id(), List.of()).stream()
@@ -81,14 +83,15 @@ public record DomainEnds(ClusterView view, NodeRpc rpc, Catalog catalog, Duratio
       if (inSync.size() == state.inSync().size()
           && inSync.stream().map(End::last).distinct().count() == 1) {
         End end = inSync.get(0);
-        ends.put(end.chunk(), end.hasEntries() ? end.last().index() + 1 : 1);
+        LogPosition last = end.hasEntries() ? end.last() : LogPosition.ORIGIN;
+        ends.put(end.chunk(), ScanCursor.of(state.info().number(), last.index() + 1, last.epoch()));
       }
     }
     return ends;
   }
 
   private CompletionStage<Map<DomainName, DomainEnd>> withPolicies(
-      List<ChunkInfo> newest, Map<ChunkId, Long> ends) {
+      List<ChunkInfo> newest, Map<ChunkId, ScanCursor> ends) {
     return RequestSender.all(
             newest.stream()
                 .filter(chunk -> ends.containsKey(chunk.id()) && !catalog.isRemoved(chunk))
@@ -98,8 +101,8 @@ public record DomainEnds(ClusterView view, NodeRpc rpc, Catalog catalog, Duratio
             all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
-  private CompletionStage<Map.Entry<DomainName, DomainEnd>> withPolicy(ChunkInfo chunk, long end) {
-    ScanCursor next = new ScanCursor(chunk.number(), end);
+  private CompletionStage<Map.Entry<DomainName, DomainEnd>> withPolicy(
+      ChunkInfo chunk, ScanCursor next) {
     return catalog
         .timeFor(chunk.domain(), timeout)
         .thenApply(now -> new PolicyResult.Found(catalog.policy(chunk.domain()), now))

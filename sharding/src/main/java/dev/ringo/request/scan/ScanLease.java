@@ -36,7 +36,7 @@ public record ScanLease(Duration duration, boolean isRenewable) {
       return page;
     }
     boolean hasLapsed = nowNanos - leasedAt.getAsLong() >= duration.toNanos();
-    boolean foundNothing = scan.end().isEmpty() && page.next().equals(scan.from());
+    boolean foundNothing = scan.end().isEmpty() && page.next().compareTo(scan.from()) == 0;
     OptionalLong next = isRenewable && !hasLapsed ? OptionalLong.of(startNanos) : leasedAt;
     return new Page(
         page.entries(),

@@ -39,13 +39,19 @@ import java.util.function.Supplier;
  * last one through its owner. A scan by time skips the sealed chunks outside its span.
  *
  * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
- * before it read them, and at the end of a chunk of which missing nodes may have more.
+ * before it read them, and at the end of a chunk of which missing nodes may have more. It never
+ * continues from a {@link ScanCursor} that follows lost entries.
  */
 public record Scans(
     KnownChunks chunks, ChunkReads reads, ClusterView view, NodeRpc rpc, ChunkStates states) {
 
+  /**
+   * The request for a page. {@code start} is the caller's cursor, from which {@code scan} may have
+   * skipped ahead.
+   */
   private record ScanContext(
       DomainName domain,
+      ScanCursor start,
       Scan scan,
       Selection selection,
       int max,
@@ -59,7 +65,7 @@ public record Scans(
     }
 
     ScanContext with(Scan other) {
-      return new ScanContext(domain, other, selection, max, options, budget);
+      return new ScanContext(domain, start, other, selection, max, options, budget);
     }
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
@@ -79,7 +85,8 @@ public record Scans(
       int max,
       GetOptions options,
       ReplyBudget budget) {
-    ScanContext context = new ScanContext(domain, scan, selection, max, options, budget);
+    ScanContext context =
+        new ScanContext(domain, scan.from(), scan, selection, max, options, budget);
     return scan.end()
         .map(end -> seekAndRead(context, end))
         .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));
@@ -108,7 +115,7 @@ public record Scans(
                   context,
                   last.mayBeIncomplete()
                       ? new ScanCursor(chunk + 1, 1)
-                      : new ScanCursor(chunk, last.upTo() + 1));
+                      : last.cursorAt(chunk, last.upTo() + 1));
             });
   }
 
@@ -154,7 +161,7 @@ public record Scans(
     }
     TimeQuery query = new TimeQuery(context.domain(), span, from.chunk(), end.chunk());
     return TimeSeek.firstToRead(view, rpc, query, context.budget().deadlineNanos())
-        .thenApply(first -> new ScanCursor(first, 1));
+        .thenApply(first -> first == from.chunk() ? from : new ScanCursor(first, 1));
   }
 
   private CompletionStage<ScanResult> read(
@@ -164,11 +171,12 @@ public record Scans(
     if (isEndLive
         && from.compareTo(end) > 0
         && context.options().read() == GetOptions.Read.CONFIRMED) {
-      String message = "the domain ends at " + end + ", before " + from;
-      return completedFuture(new ScanFailed(new Failure(Reason.INVALID, message)));
+      return completedFuture(invalid(from, "the domain ends at " + end + ", before " + from));
     }
     if (from.compareTo(end) >= 0) {
-      return completedFuture(context.page(List.of(), from, Optional.empty()));
+      ScanCursor found = from.compareTo(end) == 0 ? end : from;
+      return verified(
+          context, found, context.page(List.of(), from.hasTag() ? from : found, Optional.empty()));
     }
     boolean isLast = from.chunk() == end.chunk();
     boolean isSealed = from.chunk() < chunks.of(context.domain()) - 1;
@@ -178,7 +186,10 @@ public record Scans(
         .thenCompose(
             outcome -> {
               if (outcome instanceof Scanned scanned) {
-                return completedFuture(
+                boolean isLagging = from.index() > scanned.upTo() + 1 && mayLag(context, scanned);
+                return verified(
+                    context,
+                    isLagging ? from : scanned.cursorAt(from.chunk(), from.index()),
                     scanned.mayBeIncomplete()
                             && scanned.next() == 0
                             && !context.options().allowsPartial()
@@ -189,6 +200,62 @@ public record Scans(
                   ? completedFuture(new ScanFailed(failed.failure()))
                   : ifExpired.get();
             });
+  }
+
+  /** Whether the chunk may have more entries than the replica that was read. */
+  private static boolean mayLag(ScanContext context, Scanned scanned) {
+    return scanned.mayBeIncomplete()
+        || (context.options().read() == GetOptions.Read.ANY
+            && scanned.chunks() <= context.scan().from().chunk() + 1);
+  }
+
+  /**
+   * Returns a result unless the tag of the caller's cursor differs from the log's.
+   *
+   * @param found where the page began, with the log's tag if the reply had it. At the start of a
+   *     chunk, or if entries were skipped, the tag takes another read
+   */
+  private CompletionStage<ScanResult> verified(
+      ScanContext context, ScanCursor found, ScanResult result) {
+    ScanCursor start = context.start();
+    if (!start.hasTag() || start.compareTo(ScanCursor.START) == 0) {
+      return completedFuture(result);
+    } else if (found.hasTag() && found.compareTo(start) == 0) {
+      return completedFuture(found.equals(start) ? result : diverged(start));
+    }
+    boolean isChunkStart = start.index() == 1;
+    long chunk = isChunkStart ? start.chunk() - 1 : start.chunk();
+    boolean isSealed = chunk < chunks.of(context.domain()) - 1;
+    return reads
+        .read(context.of(chunk, Long.MAX_VALUE, start.index() - 1), isSealed, context.budget())
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof Failed failed) {
+                return new ScanFailed(failed.failure());
+              }
+              // An expired or incomplete chunk cannot tell.
+              if (!(outcome instanceof Scanned before) || before.mayBeIncomplete()) {
+                return result;
+              }
+              ScanCursor actual =
+                  isChunkStart ? before.cursorAfter(chunk) : before.cursorAt(chunk, start.index());
+              if (actual.equals(start)) {
+                return result;
+              }
+              return before.upTo() < start.index() - 1 && mayLag(context, before)
+                  ? new ScanFailed(Failure.NO_REPLICA)
+                  : diverged(start);
+            });
+  }
+
+  private static ScanFailed diverged(ScanCursor cursor) {
+    return invalid(cursor, "the cursor " + cursor + " does not match the domain's log");
+  }
+
+  private static ScanFailed invalid(ScanCursor cursor, String problem) {
+    String hint =
+        ": entries before it were lost, or it is from another domain. Resume from an earlier cursor, or from 0:1";
+    return new ScanFailed(new Failure(Reason.INVALID, cursor.hasTag() ? problem + hint : problem));
   }
 
   /** Returns the last entries of an incomplete chunk, and fails once there are none. */
@@ -220,12 +287,9 @@ public record Scans(
       String message = "its chunk ends at " + scanned.upTo() + ", before " + from;
       return new ScanFailed(new Failure(Reason.INVALID, message));
     }
-    ScanCursor next =
-        hasMoreInChunk || isLast
-            ? new ScanCursor(
-                from.chunk(),
-                hasMoreInChunk ? scanned.next() : Math.max(from.index(), scanned.upTo() + 1))
-            : new ScanCursor(from.chunk() + 1, 1);
+    long index = hasMoreInChunk ? scanned.next() : scanned.upTo() + 1;
+    ScanCursor inChunk = index > from.index() ? scanned.cursorAt(from.chunk(), index) : from;
+    ScanCursor next = hasMoreInChunk || isLast ? inChunk : scanned.cursorAfter(from.chunk());
     // A single replica, read with {@code ANY}, may end earlier.
     boolean isAtEnd = isLast && !hasMoreInChunk;
     return context.page(

@@ -107,7 +107,7 @@ final class BlobsTest {
         .cause()
         .isInstanceOf(ReadException.class)
         .hasMessageContaining("ringo.client.max-reply-bytes")
-        .hasMessageEndingWith("resume from 0:3 to skip it");
+        .hasMessageMatching(".*resume from 0:3:[0-9a-f]{8} to skip it");
     assertThat(await(domain.entries(new ScanCursor(0, 3)).runWith(Sink.seq(), cluster.system(1))))
         .extracting(DomainEntry::value)
         .containsExactly(bytes("next"));

@@ -3,6 +3,7 @@ package dev.ringo.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.TimeSpan;
+import dev.ringo.model.ScanCursor;
 import dev.ringo.replica.ReplicaBounds.End;
 import dev.ringo.replica.ReplicaBounds.Ends;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
@@ -91,7 +92,7 @@ final class ReplicaBoundsTest {
   }
 
   /** Replicas 0 and 1 are in sync, and one node does not reply. */
-  private static Map<ChunkId, Long> agreed(End... ends) {
+  private static Map<ChunkId, ScanCursor> agreed(End... ends) {
     ChunkState state =
         new ChunkState(
             new ChunkInfo(DOMAIN, 0, 2, false, false, 1),
@@ -109,7 +110,7 @@ final class ReplicaBoundsTest {
   @Test
   void anEndNeedsEqualOpenLogsInAllInSyncReplicas() {
     assertThat(agreed(end(0, 7, true), end(1, 7, true), end(2, 6, true)))
-        .isEqualTo(Map.of(CHUNK, 8L));
+        .isEqualTo(Map.of(CHUNK, ScanCursor.of(0, 8, at(7).epoch())));
     assertThat(agreed(end(0, 7, true), end(2, 7, true))).isEmpty();
     assertThat(agreed(end(0, 7, true), end(1, 8, true))).isEmpty();
     assertThat(agreed(end(0, 4, true), end(1, 4, true))).isEmpty();

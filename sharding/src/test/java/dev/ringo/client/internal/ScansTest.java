@@ -273,6 +273,38 @@ final class ScansTest {
     assertThat(failed.failure().message()).contains("0:99999");
   }
 
+  /** Two domains with equal puts are like two histories of one: only their epochs differ. */
+  @Test
+  void everyCursorOfAnotherHistoryIsRefused() throws Exception {
+    DomainName lost = created("history1", false);
+    DomainName current = created("history2", false);
+    for (int i = 0; i < 30; i++) {
+      put(i, lost, "k", 1_000);
+      put(i, current, "k", 1_000);
+    }
+    List<ScanCursor> cursors = new ArrayList<>();
+    for (var rest = Optional.of(Scan.of(ScanCursor.START)); rest.isPresent(); ) {
+      Page page = page(0, lost, rest.get(), 7);
+      page.entries().forEach(entry -> cursors.add(entry.next()));
+      cursors.add(page.next());
+      rest = page.more();
+    }
+    assertThat(cursors).anyMatch(cursor -> cursor.index() == 1);
+
+    RingoClient client = cluster.client(3);
+    for (GetOptions options : List.of(GET, GET.since(Instant.now().plusSeconds(3600)))) {
+      for (ScanCursor cursor : cursors) {
+        assertThat(await(client.entries(lost, Scan.of(cursor), 1, options)))
+            .isInstanceOf(Page.class);
+        assertThat(await(client.entries(current, Scan.of(cursor), 1, options)))
+            .as("from %s", cursor)
+            .isInstanceOfSatisfying(
+                ScanFailed.class,
+                failed -> assertThat(failed.failure().message()).contains("were lost"));
+      }
+    }
+  }
+
   @Test
   void theChunksOfADomainCanBeReadOneByOne() throws Exception {
     DomainName domain = created("parts", false);

@@ -88,7 +88,8 @@ final class ComponentOrder {
         ReplicaReader.ReadReply::frames,
         ReplicaReader.ReadReply::next,
         ReplicaReader.ReadReply::upTo,
-        ReplicaReader.ReadReply::chunks);
+        ReplicaReader.ReadReply::chunks,
+        ReplicaReader.ReadReply::epochs);
     pin(
         ChunkRange.class,
         ChunkRange::first,

@@ -342,7 +342,7 @@ final class GoldenSamples {
   }
 
   private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {
-    return new ReplicaReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10);
+    return new ReplicaReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10, EPOCHS);
   }
 
   private static void addTables(Map<String, Object> samples, ActorRef<Object> ref) {

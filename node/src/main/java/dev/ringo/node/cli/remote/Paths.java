@@ -79,9 +79,9 @@ public final class Paths {
     return DOMAINS + "?name=" + encode("domain name", domain);
   }
 
-  /** Returns a cursor, {@code <chunk number>:<index>}. Fails if it is malformed. */
+  /** Returns a cursor, {@code <chunk number>:<index>[:<tag>]}. Fails if it is malformed. */
   public static String cursor(String cursor) {
-    if (!cursor.matches("\\d{1,18}:\\d{1,18}")) {
+    if (!cursor.matches("\\d{1,18}:\\d{1,18}(:[0-9a-f]{8})?")) {
       throw CommandFailure.usage(
           "--from " + cursor + ": must be a cursor from a 'next' field, such as 0:1");
     }
