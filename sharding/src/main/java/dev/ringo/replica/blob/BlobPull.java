@@ -11,6 +11,7 @@ import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.PartFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -92,7 +93,10 @@ final class BlobPull {
       files.unchecked().add(pull.chunk());
       return Outcome.COMPLETE;
     } catch (IOException | RuntimeException e) {
-      LOG.warn("{} of {} could not be pulled: {}", value, pull.chunk(), e.toString());
+      // The file vanishes if its learner is dropped meanwhile.
+      if (!(e instanceof NoSuchFileException)) {
+        LOG.warn("{} of {} could not be pulled: {}", value, pull.chunk(), e.toString());
+      }
       return e instanceof IOException ? Outcome.NO_SPACE : Outcome.NOT_FOUND;
     }
   }

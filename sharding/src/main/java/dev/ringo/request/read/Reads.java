@@ -27,6 +27,8 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.blob.BlobNodes;
 import dev.ringo.replica.blob.BlobReader;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.PolicyGate;
 import dev.ringo.request.RequestSender;
@@ -309,11 +311,7 @@ public final class Reads {
                     location.chunk(),
                     location.value(),
                     holders(location.chunk()),
-                    node ->
-                        local
-                            .replicaOf(location.chunk())
-                            .filter(own -> own.replica().node().equals(node))
-                            .isPresent(),
+                    node -> ownInSync(location.chunk()).equals(Optional.of(node)),
                     from,
                     to))
         .orElseGet(
@@ -322,14 +320,23 @@ public final class Reads {
                     ByteString.fromArrayUnsafe(value.bytes(), (int) from, (int) (to - from))));
   }
 
+  /** Returns this node if its replica must have all blobs. One that catches up is not damaged. */
+  private Optional<NodeId> ownInSync(ChunkId chunk) {
+    Optional<ChunkState> state = member.catalog().states().find(chunk);
+    return local
+        .replicaOf(chunk)
+        .map(PublishedReplica::replica)
+        .filter(own -> state.map(it -> it.inSync().contains(own)).orElse(true))
+        .map(ReplicaId::node);
+  }
+
   /**
-   * Returns this node if it has a replica, and otherwise the reachable in-sync ones in random
-   * order.
+   * Returns this node if it is in sync, and otherwise the reachable in-sync ones in random order.
    */
   private List<NodeId> holders(ChunkId chunk) {
-    Optional<PublishedReplica> own = local.replicaOf(chunk);
+    Optional<NodeId> own = ownInSync(chunk);
     if (own.isPresent()) {
-      return List.of(own.get().replica().node());
+      return List.of(own.get());
     }
     List<NodeId> nodes = new ArrayList<>();
     member
