@@ -39,11 +39,11 @@ public final class ChildProtocol {
     }
   }
 
-  /** Advances the commit index, and the index that all replicas have persisted. */
-  public record AdvanceCommit(long commitIndex, long fullyReplicatedIndex) implements Command {
+  /** Advances the commit index, and {@link Ownership#heldByTracked}. */
+  public record AdvanceCommit(long commitIndex, long heldByAll) implements Command {
     @Override
     public void applyTo(Child child) {
-      child.replicator().heldByAll(fullyReplicatedIndex);
+      child.replicator().heldByAll(heldByAll);
       child.replicator().committed(commitIndex);
     }
   }
@@ -65,6 +65,7 @@ public final class ChildProtocol {
       implements Command {
     @Override
     public void applyTo(Child child) {
+      child.replicator().liveUpTo(liveUpTo);
       child.sendFetch(this);
     }
   }

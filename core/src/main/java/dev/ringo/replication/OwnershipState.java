@@ -15,6 +15,12 @@ import java.util.TreeMap;
 /** The log and the replicas of an {@link Ownership}, with queries about them. */
 abstract class OwnershipState {
 
+  /**
+   * The lag in indexes up to which a table keeps tombstones for a replica. One that then misses a
+   * tombstone is replaced.
+   */
+  static final long MAX_TOMBSTONE_LAG = 1 << 17;
+
   final Epoch epoch;
   final ReplicaTracker tracker;
   Phase phase = Phase.CLAIMING;
@@ -126,15 +132,15 @@ abstract class OwnershipState {
   }
 
   /**
-   * Returns the index up to which the log is committed and held by every tracked replica, including
-   * learners. No other existing replica ever receives appends again.
+   * Returns the index up to which a table's tombstones may be dropped: the log is committed, and
+   * held by every replica and learner that lags by at most {@link #MAX_TOMBSTONE_LAG}.
    */
   public long heldByTracked() {
     long index = committed;
     for (Progress replica : tracker.all()) {
       index = Math.min(index, replica.match);
     }
-    return index;
+    return Math.max(index, committed - MAX_TOMBSTONE_LAG);
   }
 
   /** Returns the bytes that are appended and not committed yet, which the caller has to limit. */

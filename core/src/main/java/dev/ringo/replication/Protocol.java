@@ -63,7 +63,7 @@ public final class Protocol {
    * A request to append the entries that follow {@code previous}, with the owner's commit index.
    * Without batches, it only reports that index.
    *
-   * @param heldByAll index up to which every tracked replica holds the log
+   * @param heldByAll see {@link Ownership#heldByTracked}
    */
   public record Append(
       Epoch epoch, LogPosition previous, List<Batch> batches, long committed, long heldByAll) {

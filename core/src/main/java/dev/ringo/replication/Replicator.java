@@ -118,6 +118,9 @@ public final class Replicator {
 
   private long heldByAll;
 
+  /** The replica has no value that was deleted up to this index. See {@link Ownership#liveUpTo}. */
+  private long liveUpTo;
+
   /** The index whose commit closes the chunk; 0 unless this ownership has appended it. */
   private long closesAt;
 
@@ -177,6 +180,10 @@ public final class Replicator {
 
   public void heldByAll(long index) {
     heldByAll = Math.max(heldByAll, index);
+  }
+
+  void liveUpTo(long index) {
+    liveUpTo = index;
   }
 
   /** Asks the replica whether it still follows this epoch. */
@@ -360,13 +367,12 @@ public final class Replicator {
   }
 
   /**
-   * Whether a batch would leave deleted keys in the replica. Tombstones are dropped only when all
-   * replicas have them, so this replica was rolled back. A learner has no older values.
+   * Whether a batch would leave deleted keys in the replica, which has lagged for too long or was
+   * rolled back.
    */
   private boolean omitsNeededTombstones(Batch batch) {
     return batch.kind() == Batch.Kind.COMPACTED
-        && !claim.isLearner()
-        && CompactedSpan.of(batch).droppedUpTo() >= next;
+        && CompactedSpan.of(batch).droppedUpTo() > Math.max(next - 1, liveUpTo);
   }
 
   /** Whether a reply belongs to a transfer that this replicator is waiting for. */

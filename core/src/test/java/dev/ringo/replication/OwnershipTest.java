@@ -179,4 +179,17 @@ final class OwnershipTest extends OwnershipScript {
     ownership.onMatched(B, 1, Capacity.NONE);
     assertThat(ownership.isNeeded(C)).isTrue();
   }
+
+  @Test
+  void aStuckReplicaKeepsOnlyABoundedNumberOfTombstones() {
+    serve();
+    match(1, C);
+    ownership.append(frames(2, 1), 100);
+    match(101, A, B);
+    assertThat(ownership.heldByTracked()).isEqualTo(1);
+
+    ownership.append(frames(102, 1), 1_000_000);
+    match(1_000_101, A, B);
+    assertThat(ownership.heldByTracked()).isEqualTo(1_000_101 - Ownership.MAX_TOMBSTONE_LAG);
+  }
 }

@@ -12,6 +12,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.AppendRefused;
+import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.Protocol.Mismatch;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicatorTest {
 
@@ -387,5 +390,22 @@ class ReplicatorTest {
     feed.onReply(new Confirmed(epoch(5), 1));
     feed.tick();
     assertThat(happened()).containsExactly("confirmed 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2, false", "0, 3, true", "4, 4, false", "4, 5, true"})
+  void aReplicaOrLearnerThatWouldMissATombstoneIsGone(
+      long liveUpTo, long droppedUpTo, boolean isGone) {
+    Claim claim = new Claim(claim(5).replica(), epoch(5), claim(5).info(), liveUpTo > 0);
+    Replicator replicator = new Replicator(claim, new Limits(ENTRY, ENTRY), recorder);
+    replicator.onReply(granted(5, log(1, 1)));
+    replicator.begin(log(1, 1, 1, 1, 1, 1));
+    replicator.liveUpTo(liveUpTo);
+    happened();
+
+    replicator.onFetched(
+        List.of(new CompactedSpan(6, 0, List.of(), droppedUpTo).batch(epoch(1), 3, 6)));
+
+    assertThat(happened()).singleElement().asString().startsWith(isGone ? "gone" : "append");
   }
 }

@@ -41,7 +41,7 @@ public final class TableLog implements LocalLog {
   private long settled;
   private long horizon;
 
-  /** The newest tombstone that this log or its source has dropped. All replicas once had it. */
+  /** The newest tombstone that this log or its source has dropped. */
   private long droppedUpTo;
 
   /** Size of the map at the compaction point. Its entries stay until the next compaction. */
