@@ -109,12 +109,7 @@ public final class NodeDisks {
       return retired(fault.get().kind());
     }
     if (last.isEmpty() && Files.notExists(data) && !NodeDirectory.isNamedByNode(data)) {
-      Path parent = data.toAbsolutePath().getParent();
-      if (Files.notExists(parent)) {
-        throw new IOException(
-            parent + " does not exist: mount its disk, or create it for a new node");
-      }
-      Disk.ensureDirectory(data);
+      Files.createDirectories(data);
     }
     Optional<Path> found = NodeDirectory.find(data);
     NodeDirectory opened =

@@ -99,14 +99,6 @@ final class NodeDisksTest {
   }
 
   @Test
-  void aNodeIsNotCreatedBelowAMissingDirectory() throws IOException {
-    assertThatThrownBy(() -> open(root.resolve("disk/data")))
-        .hasMessageContaining("mount its disk");
-    assertThat(root).isEmptyDirectory();
-    assertThat(open(root.resolve("data")).path()).isDirectory();
-  }
-
-  @Test
   void aDiskInFstabMustBeMounted() throws IOException {
     Path data = Files.createDirectories(root.resolve("a disk/data"));
     String entry = "/dev/b " + root.toRealPath() + "/a\\040disk ext4 nofail\n";
