@@ -28,7 +28,10 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 final class RingAllocation extends AbstractShardAllocationStrategy {
 
-  /** The time in which all nodes must answer before a move: a slow node would delay it. */
+  /**
+   * The time in which all nodes must answer before a move that can wait: a slow node would delay
+   * it.
+   */
   static final Duration MAX_PING_AGE = Duration.ofMillis(500);
 
   /** The time after which a shard without a new region does not count as moving any more. */
@@ -137,7 +140,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
             .limit(Math.max(0, limit - inFlight.size()))
             .collect(Collectors.toSet());
     balanced = moves.isEmpty() && inFlight.isEmpty() ? Optional.of(layout) : Optional.empty();
-    if (moves.isEmpty() || !connectivity.reachesAll(MAX_PING_AGE)) {
+    if (moves.isEmpty() || !connectivity.reachesAll(isDraining ? MOVE_TIMEOUT : MAX_PING_AGE)) {
       return Future.successful(Set.of());
     }
     moves.forEach(shard -> moving.put(shard, System.nanoTime()));

@@ -20,7 +20,8 @@ import scala.concurrent.duration.FiniteDuration;
 /**
  * A scheduler for Akka whose thread sleeps until the next timer is due. Akka's own scheduler wakes
  * up a hundred times a second. Long delays are extended by up to a quarter, so that many timers are
- * due at the same time. {@code akka.scheduler.implementation} names this class.
+ * due at the same time. Short ones are extended by a {@link TimerBackoff}. {@code
+ * akka.scheduler.implementation} names this class.
  */
 public final class TimerQueue extends AbstractScheduler implements Closeable {
 
@@ -43,6 +44,7 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
   }
 
   private final ScheduledThreadPoolExecutor queue;
+  private final TimerBackoff backoff = new TimerBackoff();
 
   /** Timers whose tasks run when the scheduler closes, unless they ran before. */
   private final Map<TaskRunOnClose, Future<?>> atClose = new ConcurrentHashMap<>();
@@ -54,12 +56,15 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
 
   @Override
   public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    long now = System.nanoTime();
+    long nanos = delayTo(now, backoff.apply(delay.toNanos()));
+    Runnable fire =
+        () -> {
+          backoff.record(now + Math.max(0, nanos), System.nanoTime());
+          executor.execute(task);
+        };
     try {
-      Future<?> future =
-          queue.schedule(
-              () -> executor.execute(task),
-              delayTo(System.nanoTime(), delay.toNanos()),
-              TimeUnit.NANOSECONDS);
+      Future<?> future = queue.schedule(fire, nanos, TimeUnit.NANOSECONDS);
       if (task instanceof TaskRunOnClose last) {
         atClose.values().removeIf(Future::isDone);
         atClose.put(last, future);
