@@ -295,6 +295,10 @@ public class Ownership extends OwnershipState {
   public void onMatched(ReplicaId replica, long index, Capacity capacity) {
     Progress progress = tracker.of(replica);
     if (hasLog() && !progress.isGone) {
+      // A grant only reports what the replica had before.
+      if (progress.match > 0 && index > progress.match) {
+        progress.commitAtProgress = committed();
+      }
       progress.match = index;
       progress.fetchesUpTo = index < progress.fetchesUpTo ? progress.fetchesUpTo : 0;
       progress.capacity = capacity;

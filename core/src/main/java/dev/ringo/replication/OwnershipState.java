@@ -16,8 +16,8 @@ import java.util.TreeMap;
 abstract class OwnershipState {
 
   /**
-   * The lag in indexes up to which a table keeps tombstones for a replica. One that then misses a
-   * tombstone is replaced.
+   * The lag in indexes up to which a table keeps tombstones for a stalled replica. One that then
+   * misses a tombstone is replaced.
    */
   static final long MAX_TOMBSTONE_LAG = 1 << 17;
 
@@ -132,15 +132,17 @@ abstract class OwnershipState {
   }
 
   /**
-   * Returns the index up to which a table's tombstones may be dropped: the log is committed, and
-   * held by every replica and learner that lags by at most {@link #MAX_TOMBSTONE_LAG}.
+   * Returns the index up to which a table's tombstones may be dropped: the log is committed, and no
+   * replica or learner needs them, except one that has stalled for {@link #MAX_TOMBSTONE_LAG}.
    */
   public long heldByTracked() {
+    long limit = committed - MAX_TOMBSTONE_LAG;
     long index = committed;
     for (Progress replica : tracker.all()) {
-      index = Math.min(index, replica.match);
+      long held = Math.max(replica.match, replica.liveUpTo);
+      index = Math.min(index, replica.commitAtProgress < limit ? Math.max(held, limit) : held);
     }
-    return Math.max(index, committed - MAX_TOMBSTONE_LAG);
+    return index;
   }
 
   /** Returns the bytes that are appended and not committed yet, which the caller has to limit. */

@@ -22,6 +22,9 @@ final class Progress {
   /** The index up to which it has persisted the owner's log; 0 while it restarts. */
   long match;
 
+  /** The commit index when it last stored entries, or began as a learner. */
+  long commitAtProgress;
+
   /** The last round of reads that it has confirmed. */
   long round;
 
@@ -44,6 +47,7 @@ final class Progress {
   Progress(ReplicaId replica, long liveUpTo) {
     this.replica = replica;
     this.liveUpTo = liveUpTo;
+    this.commitAtProgress = liveUpTo;
   }
 
   boolean isAvailable() {

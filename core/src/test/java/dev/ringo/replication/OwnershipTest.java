@@ -191,5 +191,8 @@ final class OwnershipTest extends OwnershipScript {
     ownership.append(frames(102, 1), 1_000_000);
     match(1_000_101, A, B);
     assertThat(ownership.heldByTracked()).isEqualTo(1_000_101 - Ownership.MAX_TOMBSTONE_LAG);
+
+    match(50, C);
+    assertThat(ownership.heldByTracked()).as("while it catches up").isEqualTo(50);
   }
 }
