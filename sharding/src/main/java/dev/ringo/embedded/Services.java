@@ -49,6 +49,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaServices;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.read.LookupServer;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.PolicyGate;
@@ -109,7 +110,7 @@ public final class Services implements Extension {
     RemotingShutdownTimeout.install(system);
     member = startMember(system);
     Catalog catalog = member.catalog();
-    local = new LocalReplicaInventory(member);
+    local = new LocalReplicaInventory(member, NodeMemory.get(system));
     lookups = new LookupServer(member, local.erased(), local.keyIndex(), local::ofDomain);
     Optional<ActorRef<ReplicaHost.Command>> host = startStore(ringo);
     meter = LoadMeter.start(system);

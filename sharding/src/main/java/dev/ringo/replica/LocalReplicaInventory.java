@@ -9,6 +9,7 @@ import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.index.NodeKeyIndex;
 import dev.ringo.replica.index.SealedKeyIndex;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
@@ -57,16 +58,17 @@ public final class LocalReplicaInventory implements PublishedReplicas {
   private final ErasedKeys erased;
   private final StoreHealth health;
 
-  public LocalReplicaInventory(MemberServices member) {
+  public LocalReplicaInventory(MemberServices member, NodeMemory memory) {
     erased = new ErasedKeys(member.system());
     erased.follow(member.log(), member.view().self().isPresent());
     health = new StoreHealth(member.system(), published::containsKey);
     throttle = ReplicationThrottle.from(member.config());
     Set<String> roles = Cluster.get(member.system()).selfMember().getRoles();
-    boolean onDisk = member.config().getBoolean("ringo.store.on-disk");
+    Optional<NodeMemory> used =
+        member.config().getBoolean("ringo.store.on-disk") ? Optional.empty() : Optional.of(memory);
     self =
         Membership.nodeOf(roles)
-            .flatMap(node -> Membership.storeOf(roles).map(id -> new NodeStore(node, id, onDisk)));
+            .flatMap(node -> Membership.storeOf(roles).map(id -> new NodeStore(node, id, used)));
   }
 
   /** Opens the store of a node, and returns what its replicas share. */
@@ -122,6 +124,11 @@ public final class LocalReplicaInventory implements PublishedReplicas {
   /** Returns why this node rejects new values; empty if it has capacity. */
   public Optional<String> fullReason() {
     return Optional.ofNullable(limit).flatMap(StorageLimit::fullReason);
+  }
+
+  /** Returns the memory that holds the replicas; empty on disk, or without a store. */
+  public Optional<NodeMemory> memory() {
+    return self.flatMap(NodeStore::memory);
   }
 
   public Optional<LocalBlobs> blobs() {

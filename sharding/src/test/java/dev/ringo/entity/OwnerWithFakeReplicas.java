@@ -31,6 +31,7 @@ import dev.ringo.monitoring.LoadTotals;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.read.IdentitiesRequest;
 import dev.ringo.replica.read.IdentitiesRequest.Identified;
 import dev.ringo.replica.read.OwnerMessage;
@@ -162,7 +163,7 @@ abstract class OwnerWithFakeReplicas {
     kit.system().systemActorOf(reader(), ReplicaReader.NAME, Props.empty());
     OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
-    local = new LocalReplicaInventory(member);
+    local = new LocalReplicaInventory(member, new NodeMemory());
     OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOtherOwners::add);
     owner =
         kit.spawn(

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -164,7 +165,7 @@ final class EntryReaderTest {
 
   private static void erase(WrittenChunk chunk) {
     String id = chunk.in(directory).getFileName().toString();
-    NodeStore store = new NodeStore(NodeId.random(), 1, true);
+    NodeStore store = new NodeStore(NodeId.random(), 1, Optional.empty());
     store.erase(system.system(), id, false).toCompletableFuture().join();
   }
 

@@ -63,7 +63,7 @@ public abstract class ReplicaOnDisk {
 
   public static final Duration LIMIT = Duration.ofMinutes(3);
   public static final NodeId NODE = new NodeId(new RingPosition(1, 0));
-  public static final NodeStore STORE = new NodeStore(NODE, 1, true);
+  public static final NodeStore STORE = new NodeStore(NODE, 1, Optional.empty());
   public static final ReplicaId REPLICA = new ReplicaId(NODE, 1, 1);
   public static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
   public static final Epoch EPOCH = new Epoch(3, 7);

@@ -12,7 +12,6 @@ import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
@@ -85,7 +84,7 @@ public final class ReplicaRewrite {
     if (!mayProceed.getAsBoolean()) {
       return false;
     }
-    NodeMemory.get(system).replaceBatches(Replica.persistenceIdOf(chunk).id(), this::compact);
+    local.memory().orElseThrow().replaceBatches(Replica.persistenceIdOf(chunk).id(), this::compact);
     actors.tell(chunk, Replica.Reload.INSTANCE);
     return true;
   }

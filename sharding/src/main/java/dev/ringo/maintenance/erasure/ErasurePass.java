@@ -16,7 +16,6 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.index.SealedKeyIndex;
-import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -139,7 +138,7 @@ final class ErasurePass {
     List<Leftovers.Leftover> leftovers = List.of();
     if (local.areInMemory()) {
       // Includes the replicas that are not published, as they are reading their events.
-      NodeMemory.get(member.system()).chunks().stream()
+      local.memory().orElseThrow().chunks().stream()
           .filter(chunk -> isSearched(chunk) && mayHaveKeys(chunk.id()))
           .forEach(this::eraseInMemory);
     } else {
@@ -212,7 +211,9 @@ final class ErasurePass {
     ChunkId chunk = info.id();
     erased.countSearchedReplica();
     boolean isChanged =
-        NodeMemory.get(member.system())
+        local
+            .memory()
+            .orElseThrow()
             .replaceBatches(
                 Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {

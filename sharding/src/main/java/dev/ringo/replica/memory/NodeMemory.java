@@ -103,6 +103,7 @@ public final class NodeMemory extends Setup implements Extension {
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
 
+  /** For Akka's plugins, and for the wiring that passes the same memory to the services. */
   public static NodeMemory get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }

@@ -17,6 +17,7 @@ import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,34 +26,38 @@ import java.util.stream.Collectors;
 /**
  * The store of a node's replicas. A store that loses its contents gets a new id.
  *
- * @param onDisk whether the replicas are in the journal's directory, and not in memory
+ * @param memory holds the replicas; empty if they are in the journal's directory
  */
-public record NodeStore(NodeId node, long id, boolean onDisk) {
+public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
 
   /** The threads that delete files of replicas. */
   public static final DispatcherSelector BLOB_DISPATCHER =
       DispatcherSelector.fromConfig("ringo.value.dispatcher");
 
+  public boolean onDisk() {
+    return memory.isEmpty();
+  }
+
   public String journal() {
-    return onDisk ? FileJournal.ID : MemoryJournal.ID;
+    return onDisk() ? FileJournal.ID : MemoryJournal.ID;
   }
 
   public String snapshots() {
-    return onDisk ? "ringo.store.snapshots" : MemoryJournal.NO_SNAPSHOTS;
+    return onDisk() ? "ringo.store.snapshots" : MemoryJournal.NO_SNAPSHOTS;
   }
 
   /** Returns the snapshot plugin of tables' replicas, which need snapshots even in memory. */
   public String tableSnapshots() {
-    return onDisk ? "ringo.store.table-snapshots" : MemorySnapshots.ID;
+    return onDisk() ? "ringo.store.table-snapshots" : MemorySnapshots.ID;
   }
 
   /** Returns the ids that have events, except those of the given passivated replicas. */
   public List<String> persistenceIds(ActorSystem<?> system, Set<ChunkId> passivated) {
     Set<String> skipped =
         passivated.stream().map(ChunkId::directoryName).collect(Collectors.toSet());
-    return onDisk
+    return onDisk()
         ? FileJournal.persistenceIdsExcept(system, skipped)
-        : NodeMemory.get(system).persistenceIds();
+        : memory.orElseThrow().persistenceIds();
   }
 
   /**
@@ -61,8 +66,8 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
    * used without it; a table's replica loses its snapshot last, as its events need it.
    */
   public CompletionStage<Void> erase(ActorSystem<?> system, String persistenceId, boolean isTable) {
-    if (!onDisk) {
-      NodeMemory.get(system).erase(persistenceId);
+    if (!onDisk()) {
+      memory.orElseThrow().erase(persistenceId);
       return CompletableFuture.completedFuture(null);
     } else if (isTable) {
       return FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE)
@@ -76,7 +81,7 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
   /** Deletes what is left of a replica without events. */
   public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
 
-    return onDisk
+    return onDisk()
         ? deleteIndex(system, persistenceId)
             .thenCompose(done -> FileJournal.deleteEmpty(system, persistenceId))
         : CompletableFuture.completedFuture(null);
@@ -96,6 +101,6 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
 
   /** Returns the store of a replica's entries, which the replica has to close. */
   public EntryStore entries(ActorSystem<?> system, String persistenceId) {
-    return onDisk ? new FileEntries(EntryFile.of(system, persistenceId)) : new MemoryEntries();
+    return onDisk() ? new FileEntries(EntryFile.of(system, persistenceId)) : new MemoryEntries();
   }
 }

@@ -16,7 +16,6 @@ import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.Replica.Command;
 import dev.ringo.replica.ReplicaActor;
-import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
@@ -183,7 +182,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
                 }
               });
     } else {
-      NodeMemory.get(system).eventsOf(id).deleteUpTo(sequenceNumber);
+      node.store().memory().orElseThrow().eventsOf(id).deleteUpTo(sequenceNumber);
     }
   }
 

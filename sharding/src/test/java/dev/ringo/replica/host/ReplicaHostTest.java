@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 final class ReplicaHostTest {
 
   private static final NodeId NODE = new NodeId(new RingPosition(1, 0));
-  private static final NodeStore STORE = new NodeStore(NODE, 1, false);
+
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @AutoClose("shutdownTestKit")
@@ -64,7 +64,7 @@ final class ReplicaHostTest {
                   node.member(),
                   node.erased(),
                   node.health(),
-                  STORE,
+                  new NodeStore(NODE, 1, Optional.of(NodeMemory.get(testkit.system()))),
                   published,
                   new StorageLimit(1_000_000, false),
                   Optional.empty(),
