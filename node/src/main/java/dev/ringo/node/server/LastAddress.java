@@ -77,8 +77,7 @@ public record LastAddress(Path file) {
     } catch (ConfigException e) {
       throw CommandFailure.failed(
           file
-              + " is damaged: delete it, and name the node's address with --host and the options"
-              + " for its ports");
+              + " is damaged: start the node with --host, --port and --http-port, which rewrites it");
     }
   }
 

@@ -57,7 +57,8 @@ final class LastAddressTest {
   @Test
   void aDamagedFileStopsOnlyAStartThatNeedsIt() throws IOException {
     Files.createFile(directory.resolve("address"));
-    assertThatThrownBy(this::next).hasMessageContaining("address is damaged: delete it");
+    assertThatThrownBy(this::next)
+        .hasMessageContaining("address is damaged: start the node with --host");
     assertThat(next("--host=h", "--port=1", "--http-port=2")).isEqualTo(new NodeAddress("h", 1, 2));
   }
 }
