@@ -205,6 +205,25 @@ public final class FileJournal extends AsyncWriteJournal {
     }
   }
 
+  /** Whether recovery has found a persistent actor's file shorter or older than it was. */
+  public static boolean isRolledBack(ClassicActorSystemProvider system, String persistenceId) {
+    return JournalFiles.get(system).inUse(persistenceId).filter(DataFile::isRolledBack).isPresent();
+  }
+
+  /** Makes a file that {@link #isRolledBack} readable as it is. Its actor must not be running. */
+  public static CompletionStage<Void> acceptLoss(
+      ClassicActorSystemProvider system, String persistenceId) {
+    JournalFiles files = JournalFiles.get(system);
+    return files
+        .committer()
+        .run(
+            () -> {
+              DataFile file = files.of(persistenceId);
+              file.acceptLoss();
+              files.openToRead().releaseReadersOf(file.path());
+            });
+  }
+
   /** Removes the contents of the commit log, once the data files have them. */
   public static CompletionStage<Void> clearCommitLog(ClassicActorSystemProvider system) {
     return JournalFiles.get(system).committer().clearLog();

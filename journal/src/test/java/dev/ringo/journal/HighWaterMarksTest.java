@@ -71,6 +71,11 @@ final class HighWaterMarksTest {
 
     try (JournalFiles files = open(fsync)) {
       assertThat(recover(files).isRolledBack()).isTrue();
+      recover(files).acceptLoss();
+    }
+    try (JournalFiles files = open(fsync)) {
+      assertThat(recover(files).isRolledBack()).isFalse();
+      assertThat(recover(files).highest()).isEqualTo(9);
     }
   }
 

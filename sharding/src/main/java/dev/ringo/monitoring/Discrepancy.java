@@ -13,7 +13,10 @@ public record Discrepancy(ChunkId chunk, Kind kind) {
     MISSING,
     /** Its recovery keeps failing, so it answers no claim. */
     UNREADABLE,
-    /** It is in sync, but lacks the state's committed position, so it cannot be elected. */
+    /**
+     * Its file has lost writes, or it is in sync without the state's committed position. Only an
+     * unclean election can choose it.
+     */
     TRUNCATED,
     /** It is not loaded yet, or may have been rolled back. */
     UNVERIFIED

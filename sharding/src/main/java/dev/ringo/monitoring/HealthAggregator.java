@@ -101,6 +101,10 @@ final class HealthAggregator {
         || state.replicas().stream().noneMatch(it -> it.storeId().equals(self))) {
       return Optional.empty();
     } else if (found.isEmpty() && source.mayBeUnread(chunk)) {
+      // If it stays unreadable after the loss was accepted, the operator can still give it up.
+      if (source.isTruncated(chunk) && state.status() == ChunkState.Status.ACTIVE) {
+        return Optional.of(Discrepancy.Kind.TRUNCATED);
+      }
       return Optional.of(
           source.cannotRecover(chunk) ? Discrepancy.Kind.UNREADABLE : Discrepancy.Kind.UNVERIFIED);
     } else if (found.isEmpty() || !state.contains(found.get().replica())) {

@@ -236,6 +236,11 @@ public final class HealthHost {
     }
 
     @Override
+    public boolean isTruncated(ChunkId chunk) {
+      return store.isTruncated(chunk);
+    }
+
+    @Override
     public Set<ChunkId> owned() {
       return local.owned().chunks();
     }

@@ -38,6 +38,9 @@ interface HealthSource {
   /** Whether the recovery of an unread replica keeps failing. */
   boolean cannotRecover(ChunkId chunk);
 
+  /** Whether the file of an unread replica is shorter or older than it was. */
+  boolean isTruncated(ChunkId chunk);
+
   /** Returns the chunks whose owners run on the node. */
   Set<ChunkId> owned();
 }

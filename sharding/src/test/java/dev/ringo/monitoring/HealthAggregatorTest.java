@@ -156,6 +156,11 @@ final class HealthAggregatorTest {
     }
 
     @Override
+    public boolean isTruncated(ChunkId chunk) {
+      return false;
+    }
+
+    @Override
     public boolean cannotRecover(ChunkId chunk) {
       return false;
     }

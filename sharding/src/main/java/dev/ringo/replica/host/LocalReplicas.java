@@ -370,8 +370,12 @@ final class LocalReplicas {
           context.scheduleOnce(
               RESTART_DELAY, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
       case QUARANTINING -> {
-        health.unread(chunk, false);
-        rename(chunk);
+        if (inventory.row(chunk).isLossAccepted) {
+          acceptLoss(chunk);
+        } else {
+          health.unread(chunk, false);
+          rename(chunk);
+        }
       }
       case DELETING -> {
         health.unread(chunk, false);
@@ -475,22 +479,53 @@ final class LocalReplicas {
       inventory.transition(chunk, ReplicaLifecycle.RESTARTED);
       deliverBuffered(chunk);
     }
-    health.onRecoveryFailed(chunk);
+    health.onRecoveryFailed(
+        chunk,
+        node.store().onDisk()
+            && FileJournal.isRolledBack(context.getSystem(), persistenceIdOf(chunk)));
     if (isDamaged
         && node.store().onDisk()
         && ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES == 0
         && context.getChild(QUARANTINE + chunk).isEmpty()) {
-      context.spawn(Quarantine.create(chunk, node, context.getSelf()), QUARANTINE + chunk);
+      context.spawn(
+          Quarantine.create(chunk, node, context.getSelf(), () -> quarantine(chunk, true)),
+          QUARANTINE + chunk);
     }
   }
 
   /** Stops a replica that has no published state, then quarantines its files. */
   void quarantine(ChunkId chunk) {
+    quarantine(chunk, false);
+  }
+
+  private void quarantine(ChunkId chunk, boolean isLossAccepted) {
     if (!hasPublished(chunk)
         && state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
       inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
+      inventory.row(chunk).isLossAccepted = isLossAccepted;
       context.stop(inventory.row(chunk).actor);
     }
+  }
+
+  private void acceptLoss(ChunkId chunk) {
+    context.pipeToSelf(
+        node.store().acceptLoss(context.getSystem(), persistenceIdOf(chunk), isTable(chunk)),
+        (done, failure) -> new Step(() -> onLossAccepted(chunk, failure)));
+  }
+
+  private void onLossAccepted(ChunkId chunk, Throwable failure) {
+    if (failure != null) {
+      context.getLog().error("{} cannot continue from its file: {}", chunk, failure.toString());
+    }
+    resume(chunk);
+    stopIfEmpty(chunk);
+  }
+
+  /** Restarts a replica whose files were not quarantined. */
+  private void resume(ChunkId chunk) {
+    inventory.transition(chunk, ReplicaLifecycle.RUNNING);
+    inventory.row(chunk).corruptRecoveries = 0;
+    restart(chunk);
   }
 
   private void rename(ChunkId chunk) {
@@ -504,9 +539,7 @@ final class LocalReplicas {
   private void onRenamed(ChunkId chunk, String name, Throwable failure) {
     if (failure != null) {
       context.getLog().error("{} cannot be quarantined: {}", chunk, failure.toString());
-      inventory.transition(chunk, ReplicaLifecycle.RUNNING);
-      inventory.row(chunk).corruptRecoveries = 0;
-      restart(chunk);
+      resume(chunk);
       return;
     }
     inventory.transition(chunk, ReplicaLifecycle.ABSENT);

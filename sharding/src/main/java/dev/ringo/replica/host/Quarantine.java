@@ -20,6 +20,9 @@ import java.util.Optional;
  * Has an unreadable replica quarantined once another one is known to have all committed entries, so
  * that the owner replaces it. Polls until then, or until the replica is readable again. A replica
  * of a deleted or expired chunk needs no other replica.
+ *
+ * <p>Once the loss of entries is accepted, a truncated replica takes part in the unclean election
+ * instead.
  */
 public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
@@ -39,6 +42,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private final NodeResources node;
   private final ActorRef<ReplicaHost.Command> host;
   private final ActorRef<FindReplicaReply> onReply;
+  private final Runnable acceptLoss;
   private final NodeRpc rpc;
   private final Catalog catalog;
   private long polls;
@@ -47,11 +51,13 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
       ActorContext<Command> context,
       ChunkId chunk,
       NodeResources node,
-      ActorRef<ReplicaHost.Command> host) {
+      ActorRef<ReplicaHost.Command> host,
+      Runnable acceptLoss) {
     super(context);
     this.chunk = chunk;
     this.node = node;
     this.host = host;
+    this.acceptLoss = acceptLoss;
     rpc = node.member().rpc();
     catalog = node.member().catalog();
     onReply = context.messageAdapter(FindReplicaReply.class, Replied::new);
@@ -59,8 +65,8 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   }
 
   static Behavior<Command> create(
-      ChunkId chunk, NodeResources node, ActorRef<ReplicaHost.Command> host) {
-    return Behaviors.setup(context -> new Quarantine(context, chunk, node, host));
+      ChunkId chunk, NodeResources node, ActorRef<ReplicaHost.Command> host, Runnable acceptLoss) {
+    return Behaviors.setup(context -> new Quarantine(context, chunk, node, host, acceptLoss));
   }
 
   /** Whether another replica can replace the one on a node, which must not be the last in sync. */
@@ -97,6 +103,11 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
       Optional<ChunkState> state = catalog.states().find(chunk);
       if (state.isEmpty()) {
         return quarantine();
+      } else if (state.get().status() == ChunkState.Status.UNCLEAN
+          && state.get().nodes().contains(node.store().node())
+          && node.health().isTruncated(chunk)) {
+        host.tell(new ReplicaHost.Step(acceptLoss));
+        return Behaviors.stopped();
       } else if (++polls == 2) {
         getContext()
             .getLog()

@@ -26,6 +26,9 @@ final class ReplicaInventory {
     /** The number of recoveries that failed because of corrupt data. */
     int corruptRecoveries;
 
+    /** Whether the current quarantine leaves the truncated file in place, to continue from it. */
+    boolean isLossAccepted;
+
     /** The entries for whose index memory is reserved, until the activation ends. */
     private long reservedEntries;
   }

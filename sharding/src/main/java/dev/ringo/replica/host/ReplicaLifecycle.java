@@ -51,7 +51,7 @@ enum ReplicaLifecycle {
   DELETING,
   /** The actor is stopping so that its files can be quarantined. */
   QUARANTINE_STOPPING,
-  /** The files are being renamed. */
+  /** The files are being renamed, or made readable after an accepted loss. */
   QUARANTINING;
 
   private Set<ReplicaLifecycle> successors() {

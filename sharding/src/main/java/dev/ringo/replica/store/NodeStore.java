@@ -78,6 +78,19 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
         .thenCompose(done -> FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE));
   }
 
+  /**
+   * Makes a stopped replica continue from its truncated file. A domain's index and snapshots refer
+   * to the lost entries, whereas a table's snapshot has its own.
+   */
+  public CompletionStage<Void> acceptLoss(
+      ActorSystem<?> system, String persistenceId, boolean isTable) {
+    return isTable
+        ? FileJournal.acceptLoss(system, persistenceId)
+        : deleteIndex(system, persistenceId)
+            .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE))
+            .thenCompose(done -> FileJournal.acceptLoss(system, persistenceId));
+  }
+
   /** Deletes what is left of a replica without events. */
   public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
 

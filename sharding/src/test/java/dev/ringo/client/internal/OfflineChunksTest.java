@@ -6,20 +6,26 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.model.CreateOptions;
+import dev.ringo.model.FetchResult;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
+import dev.ringo.model.TableOptions;
 import dev.ringo.model.ValuesResult;
+import dev.ringo.model.WriteResult;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of five nodes are lost, after the third replica has missed a put. */
+/** Chunks that have no in-sync replica left. */
 @Tag("system")
 final class OfflineChunksTest {
   @TempDir private Path root;
@@ -41,6 +47,7 @@ final class OfflineChunksTest {
       LocalCluster.start(0, 1, Map.of("ringo.domain.passivate-after", "2 s"));
   private final List<NodeDirectory> nodes = new ArrayList<>();
 
+  /** Two of five nodes are lost, after the third replica has missed a put. */
   @Test
   void anOutOfSyncSurvivorWaitsForANodeOrAnOperator() throws Exception {
     try (cluster) {
@@ -129,6 +136,63 @@ final class OfflineChunksTest {
       assertThat(values(awaited, "missed")).hasSize(1);
       assertThat(values(accepted, "missed")).isEmpty();
     }
+  }
+
+  @Test
+  void theOnlyReplicaContinuesFromItsTruncatedFileOnceTheLossIsAccepted() throws Exception {
+    try (cluster) {
+      NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+      cluster.join(node);
+      DomainName domain =
+          cluster.create("events", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
+      DomainName name = DomainName.of("map");
+      Table<byte[], byte[]> table = cluster.table(0, name);
+      await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1).withReplicas(1)));
+      long lostVersion = 0;
+      for (String key : List.of("first", "second", "third")) {
+        put(domain, key);
+        lostVersion = ((WriteResult.Written) await(table.put(bytes(key), bytes("v")))).version();
+      }
+      Path chunk = ChunkFile.of(node.path(), domain, 0);
+      restartTruncated(
+          node, "third", chunk, node.path().resolve(ChunkId.TABLE_PREFIX + ChunkId.of(0, name)));
+
+      assertThat(await(cluster.client(1).acceptLoss(domain, AWAIT_TIMEOUT))).isOne();
+      assertThat(await(cluster.client(1).acceptLoss(name, AWAIT_TIMEOUT))).isOne();
+      awaitHealth(it -> it.state() == ClusterHealth.State.OK);
+      assertThat(values(domain, "second")).hasSize(1);
+      assertThat(values(domain, "third")).isEmpty();
+      assertThat(await(table.fetch(bytes("third")))).isInstanceOf(FetchResult.Absent.class);
+      assertThat(((WriteResult.Written) await(table.put(bytes("later"), bytes("v")))).version())
+          .isGreaterThan(lostVersion + (1 << 29));
+      put(domain, "later");
+
+      // That put has sealed the chunk, which now loses its seal.
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.exists(chunk.resolve("index")));
+      restartTruncated(node, "second", chunk);
+      assertThat(await(cluster.client(1).acceptLoss(domain, AWAIT_TIMEOUT))).isOne();
+      awaitHealth(it -> it.state() == ClusterHealth.State.OK);
+      assertThat(values(domain, "first")).hasSize(1);
+      assertThat(values(domain, "second")).isEmpty();
+      assertThat(values(domain, "later")).hasSize(1);
+    }
+  }
+
+  /** Cuts replicas in the middle of a key's entry, and waits until their chunks are offline. */
+  private void restartTruncated(NodeDirectory node, String key, Path... replicas) throws Exception {
+    cluster.crash(1);
+    for (Path replica : replicas) {
+      String text = Files.readString(replica.resolve("data"), StandardCharsets.ISO_8859_1);
+      Files.writeString(
+          replica.resolve("data"),
+          text.substring(0, text.indexOf(key)),
+          StandardCharsets.ISO_8859_1);
+    }
+    // A busy node has overwritten these records.
+    Files.delete(node.path().resolve("commit-0"));
+    Files.delete(node.path().resolve("commit-1"));
+    cluster.join(node);
+    awaitHealth(it -> it.unavailable() == replicas.length);
   }
 
   private DomainName createOnLastThreeNodes(String prefix) throws Exception {
