@@ -6,9 +6,12 @@ import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Placeholder;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.FrameReader;
+import dev.ringo.format.file.IntactSuffix;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,9 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -46,7 +50,7 @@ final class Erasure {
   /**
    * Damage that may hide a part of an entry to erase, with the metadata frames before it.
    *
-   * @param event the offset after the last intact trailer before it
+   * @param event the offset after the last intact trailer or deletion before it
    */
   record Suspect(long event, long from, long to) {}
 
@@ -83,7 +87,11 @@ final class Erasure {
         Frame frame = frames.frame();
         metadataStart = frame.endsEntry() ? NONE : start;
         entryEnd = frame.endsEntry() ? intactEnd : entryEnd;
-        eventEnd = Trailer.of(frame, frames.start()).isPresent() ? intactEnd : eventEnd;
+        eventEnd =
+            Trailer.of(frame, frames.start()).isPresent()
+                    || Deletion.of(frame, frames.start()).isPresent()
+                ? intactEnd
+                : eventEnd;
         if (frame.endsEntry()
             && !frame.has(Frame.SKIP)
             && (offsets.contains(start) || filter.isErased(frame))) {
@@ -126,31 +134,60 @@ final class Erasure {
 
   /**
    * Zeroes damage in a file that will never be repaired. Intact headers stay, because salvage
-   * counts the entries by them. Reports to the filter if a value may remain nonetheless.
+   * counts the entries by them. Intact frames between two damaged ranges of an event may be the
+   * content of a value, so they stay only if salvage can read them.
    */
   static void zeroDamage(Path data, List<Suspect> suspects, ErasureFilter filter)
       throws IOException {
-    // The intact frames between two damaged ranges of an event may be the content of a value.
-    Map<Long, Long> firstOfEvent = new HashMap<>();
-    boolean mayRemain = hasBlobs(data.getParent());
+    NavigableMap<Long, Long> readable;
+    try (ChunkFile chunk = ChunkFile.read(data.getParent(), bytes -> {})) {
+      readable = chunk.findReadable();
+    }
     try (FileChannel file =
         FileChannel.open(data, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      for (Suspect suspect : suspects) {
-        mayRemain |=
-            firstOfEvent.computeIfAbsent(suspect.event(), any -> suspect.from()) != suspect.from();
+      for (int i = 0; i < suspects.size(); i++) {
+        Suspect suspect = suspects.get(i);
+        if (i > 0 && suspects.get(i - 1).event() == suspect.event()) {
+          zeroUnreadable(file, suspects.get(i - 1).to(), suspect.from(), readable);
+        }
         zero(file, suspect, filter);
       }
       file.force(false);
     }
-    if (mayRemain) {
-      filter.onUnerasableDamage();
-    }
   }
 
-  /** A saved tail has its own links to blobs, of which a damaged entry may have named one. */
-  private static boolean hasBlobs(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.anyMatch(file -> BlobRef.isName(file.getFileName().toString()));
+  private static void zeroUnreadable(
+      FileChannel file, long from, long to, NavigableMap<Long, Long> readable) throws IOException {
+    long at = from;
+    for (Map.Entry<Long, Long> part : readable.headMap(to).entrySet()) {
+      zero(file, at, part.getKey());
+      at = Math.max(at, part.getValue());
+    }
+    zero(file, at, to);
+  }
+
+  /** Deletes a saved tail's links to the blobs that none of its intact frames names. */
+  static void deleteUnnamedBlobs(Path data) throws IOException {
+    Set<String> unnamed = new HashSet<>();
+    try (Stream<Path> files = Files.list(data.getParent())) {
+      files
+          .map(file -> file.getFileName().toString())
+          .filter(BlobRef::isName)
+          .forEach(unnamed::add);
+    }
+    try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
+      FrameReader frames = new FrameReader(file, 0, file.size());
+      while (!unnamed.isEmpty() && frames.next()) {
+        if (frames.frame().has(Frame.EXTERNAL)) {
+          unnamed.remove(BlobRef.nameIn(frames.frame().value()));
+        }
+      }
+    }
+    for (String name : unnamed) {
+      Files.deleteIfExists(data.resolveSibling(name));
+    }
+    if (!unnamed.isEmpty()) {
+      Disk.forceDirectory(data.getParent());
     }
   }
 
@@ -162,15 +199,18 @@ final class Erasure {
       if (frame.isEmpty()) {
         zero(file, at, next);
       } else if (!mayStay(frame.get(), filter)) {
-        zero(file, at + Frame.BODY_OFFSET, next - Frame.MAGIC_BYTES);
+        zero(file, at + Frame.BODY_OFFSET, next);
       }
       at = next;
     }
   }
 
   private static void zero(FileChannel file, long from, long to) throws IOException {
-    for (long at = from; at < to; at += ZERO_BYTES) {
-      Disk.writeAll(file, at, ByteBuffer.allocate((int) Math.min(ZERO_BYTES, to - at)));
+    for (long end = to; end > from; end -= ZERO_BYTES) {
+      int length = (int) Math.min(ZERO_BYTES, end - from);
+      byte[] blank =
+          end == to ? IntactSuffix.blank(Disk.read(file, end - length, length)) : new byte[length];
+      Disk.writeAll(file, end - length, ByteBuffer.wrap(blank));
     }
   }
 

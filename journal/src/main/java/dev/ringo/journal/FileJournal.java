@@ -203,6 +203,7 @@ public final class FileJournal extends AsyncWriteJournal {
     if (!suspects.isEmpty()) {
       Erasure.zeroDamage(data, suspects, filter);
     }
+    Erasure.deleteUnnamedBlobs(data);
   }
 
   /** Whether recovery has found a persistent actor's file shorter or older than it was. */

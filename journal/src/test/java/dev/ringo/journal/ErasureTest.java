@@ -283,16 +283,23 @@ final class ErasureTest {
   }
 
   @Test
-  void aValueThatMayOutliveItsDamagedEntryIsReported() throws IOException {
-    byte[] inner = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {2});
+  void aValueThatMayOutliveItsDamagedEntryIsErased() throws IOException {
+    byte[] inner =
+        Frame.encode(EntryId.at(1), 0, new byte[] {1}, SECRET.getBytes(StandardCharsets.US_ASCII));
     byte[] outer = Frame.encode(EntryId.at(1), 0, KEY, inner);
     outer[0] ^= 1;
-    assertThat(eraseQuarantined(outer)).isFalse();
+    assertThat(eraseQuarantined(outer)).isTrue();
+    assertThat(isSecretInAnyFile()).isFalse();
 
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.allocate(1));
-    Files.createFile(directory.resolve(digest.describe(EntryId.at(1)).name()));
-    assertThat(eraseQuarantined(new byte[100])).isFalse();
+    Path unnamed = Files.createFile(directory.resolve(digest.describe(EntryId.at(1)).name()));
+    BlobRef other = digest.describe(EntryId.at(2));
+    Path named = Files.createFile(directory.resolve(other.name()));
+    byte[] entry = other.frame(EntryId.at(2), new byte[] {1});
+    assertThat(eraseQuarantined(Arrays.copyOf(entry, entry.length + 100))).isTrue();
+    assertThat(unnamed).doesNotExist();
+    assertThat(named).exists();
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EntryReader.Entry;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -191,6 +192,24 @@ final class EntryReaderTest {
     assertThat(read("damaged"))
         .containsExactly("the first@0:1", "the third@0:3", "the fifth@0:5", "the last@0:6");
     assertThat(damage).anyMatch(what -> what.contains("entry 4: "));
+  }
+
+  @Test
+  void erasingTheDamageOfAQuarantinedFileKeepsAllReadableEntries() throws IOException {
+    WrittenChunk chunk = WrittenChunk.create(system, "twice", 0);
+    String inside = new String(WrittenChunk.frame("secret"), StandardCharsets.ISO_8859_1);
+    chunk.append(0, "a", "bad header " + inside, "b", "bad key", "c");
+    damage(chunk, "bad header", 0, -5);
+    damage(chunk, "bad key", 0, 0);
+    assertThat(read("twice")).containsExactly("a@0:1", "b@0:3", "c@0:5");
+
+    for (int pass = 0; pass < 2; pass++) {
+      FileJournal.eraseQuarantined(chunk.in(directory), frame -> false, ranges -> {});
+      assertThat(read("twice")).containsExactly("a@0:1", "b@0:3", "c@0:5");
+      assertThat(chunk.in(directory).resolve("data"))
+          .content(StandardCharsets.ISO_8859_1)
+          .doesNotContain("secret", "bad ");
+    }
   }
 
   @Test

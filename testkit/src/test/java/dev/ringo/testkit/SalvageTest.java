@@ -15,6 +15,8 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.EraseResult;
@@ -50,6 +52,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -488,6 +491,23 @@ final class SalvageTest {
     return tail;
   }
 
+  /** Adds a quarantined copy of a replica that ends with a key's first entry, and erases that. */
+  private void quarantineWithErasedUncommittedEntry(String key) throws IOException {
+    Path replica = ChunkFile.of(directory(0), EVENTS, 0);
+    Path copy =
+        Files.createDirectory(directory(0).resolve("damaged." + ChunkId.of(0, EVENTS) + ".2"));
+    byte[] data = Files.readAllBytes(replica.resolve("data"));
+    int offset = new String(data, StandardCharsets.ISO_8859_1).indexOf(key);
+    assertThat(offset).isPositive();
+    try (EventReader events = EventReader.open(replica)) {
+      while (events.end() < offset) {
+        assertThat(events.next()).isTrue();
+      }
+      Files.write(copy.resolve("data"), Arrays.copyOf(data, (int) events.end()));
+    }
+    FileJournal.eraseQuarantined(copy, frame -> frame.hasKey(key.getBytes(UTF_8)), ranges -> {});
+  }
+
   /** Restarts the only node from an earlier copy, and returns a copy of what it had. */
   private Path rollBackTo(Path before) throws IOException {
     Path lost = stopAndCopy(0, "lost");
@@ -518,6 +538,10 @@ final class SalvageTest {
 
     assertThat(salvage(directory(0))).as("the large value is missing").isEqualTo(ExitCode.FAILED);
     assertThat(entries("events")).containsExactly("key=1", "other=new", "key=2");
+
+    quarantineWithErasedUncommittedEntry("other");
+    salvage(directory(0), "--only", "events", "--as", "copy");
+    assertThat(entries("copy")).as("committed in another replica").contains("other=new");
 
     await(
         cluster

@@ -20,8 +20,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -218,8 +220,8 @@ public final class ChunkFile implements AutoCloseable {
   public Set<Long> findUncommitted(Predicate<EntryScan> isSelected) throws IOException {
     Set<Long> offsets = new HashSet<>();
     for (Range range : ranges) {
-      if (range.last() > log.committed()) {
-        offsets.addAll(find(range, log.committed(), range.last(), isSelected));
+      if (range.last() > log.everCommitted()) {
+        offsets.addAll(find(range, log.everCommitted(), range.last(), isSelected));
       }
     }
     return offsets;
@@ -239,6 +241,30 @@ public final class ChunkFile implements AutoCloseable {
       // The indexes of the later entries are unknown.
     }
     return offsets;
+  }
+
+  /**
+   * Returns the parts of the file in which an {@link EntryReader} finds entries: their ends by
+   * their offsets.
+   */
+  public NavigableMap<Long, Long> findReadable() throws IOException {
+    NavigableMap<Long, Long> parts = new TreeMap<>();
+    for (Range range : ranges) {
+      byte[] bytes = read(range);
+      EntryScan scan = new EntryScan(bytes, 0);
+      int left = range.count();
+      try {
+        while (scan.next()) {
+          left--;
+        }
+      } catch (DamagedEntryException e) {
+        parts.put(
+            range.offset() + IntactSuffix.after(bytes, scan.end(), left).from(),
+            range.offset() + bytes.length);
+      }
+      parts.put(range.offset(), range.offset() + scan.end());
+    }
+    return parts;
   }
 
   public List<String> damage() {

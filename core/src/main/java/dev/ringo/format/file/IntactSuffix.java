@@ -60,12 +60,31 @@ public record IntactSuffix(int from, int count) {
     }
     byte last = bytes[from - Frame.MAGIC_BYTES - 1];
     boolean mayBeLost =
-        last == '}'
-            || last == 0
+        mayEndMetadata(last)
             || (!Frame.hasTailBefore(bytes, from) && Frame.lengthAt(bytes, damagedAt) < 0);
     return mayBeLost && !Frame.at(bytes, from).has(Frame.VALUE_METADATA)
         ? new IntactSuffix(first.end(), count - 1)
         : this;
+  }
+
+  private static boolean mayEndMetadata(byte last) {
+    return last == '}' || last == 0;
+  }
+
+  /**
+   * Returns a replacement without content for the last damaged bytes, after which {@link
+   * #withCompleteMetadata} keeps the same entries.
+   */
+  public static byte[] blank(byte[] damaged) {
+    byte[] blank = new byte[damaged.length];
+    int tail = damaged.length - Frame.MAGIC_BYTES;
+    if (Frame.hasTailBefore(damaged, damaged.length)) {
+      System.arraycopy(damaged, tail, blank, tail, Frame.MAGIC_BYTES);
+    }
+    if (tail > 0 && !mayEndMetadata(damaged[tail - 1])) {
+      blank[tail - 1] = 1;
+    }
+    return blank;
   }
 
   /** Returns the number of entries up to the end; -1 if there is anything else. */

@@ -358,7 +358,7 @@ public final class BlobFiles {
   }
 
   /** Deletes a file whose time is before {@code cutoff}; returns whether it did. */
-  synchronized boolean deleteIfOlder(Path file, Instant cutoff) throws IOException {
+  public synchronized boolean deleteIfOlder(Path file, Instant cutoff) throws IOException {
     return Files.exists(file)
         && Files.getLastModifiedTime(file).toInstant().isBefore(cutoff)
         && Files.deleteIfExists(file);

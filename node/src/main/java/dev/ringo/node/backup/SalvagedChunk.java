@@ -118,7 +118,10 @@ final class SalvagedChunk implements AutoCloseable {
       }
       if (intact.isEmpty()) {
         damaged.accept("entry " + index + " of chunk " + cursors.get(0).replica.info().number());
-      } else if (intact.stream().allMatch(it -> it.at == index)) {
+      }
+      // Erasing a version also erases its key's other uncommitted values in a quarantined replica.
+      intact.removeIf(it -> it.at != index && it.replica.isQuarantined() && index > it.committed);
+      if (!intact.isEmpty() && intact.stream().allMatch(it -> it.at == index)) {
         return Optional.of(intact.get(0).reader.entry());
       }
     }

@@ -5,12 +5,12 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.objects.search.EntrySummary;
-import dev.ringo.replica.TailQuarantine;
 import dev.ringo.replication.ReplicaId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,7 +27,8 @@ record DiscardedPuts(long fileId, Set<Long> offsets, boolean mayGrow) {
   static final DiscardedPuts NONE = new DiscardedPuts(0, Set.of(), false);
 
   /**
-   * Reads the file of a replica or of a saved tail.
+   * Reads the file of a replica. A quarantined one never commits again, so its uncommitted entries
+   * count as discarded.
    *
    * @param inSync the replicas that were in sync at a time after the erasure and before this call.
    *     They have discarded what the failover made them discard
@@ -39,9 +40,7 @@ record DiscardedPuts(long fileId, Set<Long> offsets, boolean mayGrow) {
         entry ->
             !entry.frame().has(Frame.SKIP) && hasContent(entry) && isCandidate.test(entry.frame());
     try (ChunkFile file = ChunkFile.read(directory, bytes -> {})) {
-      if (TailQuarantine.isTail(directory)) {
-        return new DiscardedPuts(file.id(), file.findUncommitted(isSelected), false);
-      }
+
       Set<Long> truncated = file.findTruncated(isSelected);
       if (!truncated.isEmpty()) {
         // A crash must not undo the truncation of an overwritten entry.
@@ -49,6 +48,11 @@ record DiscardedPuts(long fileId, Set<Long> offsets, boolean mayGrow) {
             FileChannel.open(directory.resolve(EventReader.DATA_FILE), StandardOpenOption.WRITE)) {
           data.force(false);
         }
+      }
+      if (ErasurePass.isQuarantined(directory)) {
+        Set<Long> discarded = new HashSet<>(truncated);
+        discarded.addAll(file.findUncommitted(isSelected));
+        return new DiscardedPuts(file.id(), discarded, false);
       }
       boolean isSettled =
           file.log().isClosed() || inSync.stream().anyMatch(it -> it.equals(file.log().self()));

@@ -14,6 +14,7 @@ import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
+import dev.ringo.replica.TailQuarantine;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.store.ErasedKeys;
@@ -235,6 +236,7 @@ final class ErasurePass {
         attempt(directory, chunk, info -> search(chunk, info, directory, leftovers));
       }
     }
+    Set<ChunkId> replaced = new HashSet<>();
     try (DirectoryStream<Path> quarantined =
         Files.newDirectoryStream(node, ErasurePass::isQuarantined)) {
       for (Path directory : quarantined) {
@@ -251,10 +253,40 @@ final class ErasurePass {
                   directory,
                   filter(chunk, info, directory, discarded, leftovers),
                   derivedFileDeleter(chunk, directory, discarded));
+              if (!TailQuarantine.isTail(directory) && isRebuilt(chunk)) {
+                replaced.add(chunk);
+              }
             });
       }
     }
+    for (ChunkId chunk : replaced) {
+      attempt(
+          node.resolve(chunk.directoryName()),
+          chunk,
+          info -> {
+            // A search that has failed may have missed the entry of a blob.
+            if (failed.stream().noneMatch(it -> it.domain().equals(info.domain()))) {
+              leftovers.deleteOldOrphans(chunk);
+            }
+          });
+    }
     return leftovers.remaining();
+  }
+
+  /** Whether no replica of a chunk can still need the blobs of a quarantined one. */
+  private boolean isRebuilt(ChunkId chunk) {
+    return member.catalog().states().find(chunk).map(this::isRebuilt).orElse(true);
+  }
+
+  private boolean isRebuilt(ChunkState state) {
+    ChunkInfo info = state.info();
+    boolean isElsewhere =
+        member.view().ownNode().filter(state.nodes()::contains).isEmpty()
+            && state.inSync().size() >= member.catalog().policy(info.domain()).replicas().of(info);
+    return local
+        .replicaOf(info.id())
+        .map(it -> state.inSync().contains(it.replica()))
+        .orElse(isElsewhere);
   }
 
   /** Lists the replicas' directories, also those that are not published, without opening them. */
@@ -293,7 +325,7 @@ final class ErasurePass {
   }
 
   /** Whether a directory holds a quarantined replica. */
-  private static boolean isQuarantined(Path directory) {
+  static boolean isQuarantined(Path directory) {
     return directory.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX)
         && EventReader.existsIn(directory);
   }
@@ -331,13 +363,7 @@ final class ErasurePass {
         ? DiscardedPuts.NONE
         : DiscardedPuts.in(
             directory,
-            member
-                .catalog()
-                .states()
-                .find(chunk)
-                .filter(any -> !isQuarantined(directory))
-                .map(ChunkState::inSync)
-                .orElse(List.of()),
+            member.catalog().states().find(chunk).map(ChunkState::inSync).orElse(List.of()),
             entry ->
                 entry.id().seconds()
                         <= upTo.getOrDefault(Erasure.hash(info.creation(), entry.key()), -1L)

@@ -2,6 +2,7 @@ package dev.ringo.maintenance.erasure;
 
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasureFilter;
@@ -12,6 +13,7 @@ import dev.ringo.storage.blob.OrphanBlobCleaner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,14 +44,12 @@ final class Leftovers {
     }
   }
 
-  private static final String DAMAGED =
-      "it is damaged, and has to be repaired, rebuilt or, if it is quarantined, deleted";
+  private static final String DAMAGED = "it is damaged, and has to be repaired or rebuilt";
 
   private static final String ORPHANED =
       "no entry references it yet, and it is deleted about an hour after its put";
 
-  private static final String OUT_OF_SYNC =
-      "it is out of sync, and has to catch up or, if it is quarantined, be deleted";
+  private static final String OUT_OF_SYNC = "it is out of sync, and has to catch up ";
 
   private final Map<Path, Leftover> byFile = new HashMap<>();
   private final BlobFiles files;
@@ -100,6 +100,28 @@ final class Leftovers {
         byFile.put(directory, new Leftover(domain, chunk, directory, 0, DAMAGED));
       }
     };
+  }
+
+  /**
+   * Deletes the old blobs of a chunk whose entry no search has found. The orphan cleaner skips a
+   * chunk with a quarantined replica.
+   */
+  void deleteOldOrphans(ChunkId chunk) throws IOException {
+    Path directory = files.directoryOf(chunk);
+    List<Path> orphans =
+        BlobFiles.blobsIn(directory).stream()
+            .filter(it -> byFile.containsKey(files.fileOf(chunk, OrphanBlobCleaner.nameIn(it))))
+            .toList();
+    // The replica may have caught up since its search.
+    Set<String> needed =
+        !orphans.isEmpty() && EventReader.existsIn(directory)
+            ? EntryReader.blobNamesOf(directory)
+            : Set.of();
+    for (Path file : orphans) {
+      if (!needed.contains(OrphanBlobCleaner.nameIn(file))) {
+        files.deleteIfOlder(file, Instant.now().minus(OrphanBlobCleaner.GRACE_PERIOD));
+      }
+    }
   }
 
   boolean isDamaged(Path directory) {

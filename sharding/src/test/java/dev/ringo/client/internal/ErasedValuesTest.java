@@ -64,6 +64,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -431,11 +432,17 @@ final class ErasedValuesTest {
           .until(
               () -> services.local().replicaOf(chunk).orElseThrow().log().last() == batch.last());
       Path directory = ChunkFile.of(node.path(), NAME, 0);
-      Path outOfSync =
-          Files.createDirectory(node.path().resolve("damaged." + chunk + ".1")).resolve("data");
+      Path quarantined = Files.createDirectory(node.path().resolve("damaged." + chunk + ".1"));
+      Files.copy(directory.resolve("data"), quarantined.resolve("data"));
+      Files.writeString(directory.resolve("value-1-00000002"), "secret");
+      // A replica that is not in sync may still commit or discard the attempt.
+      Path outOfSync = Files.createDirectory(ChunkFile.of(node.path(), NAME, 9)).resolve("data");
       Files.copy(directory.resolve("data"), outOfSync);
       EntryId retry = ((Stored) await(client.put(NAME, key, bytes("secret"), options))).entry();
 
+      for (Path blob : BlobFiles.blobsIn(directory)) {
+        Files.setLastModifiedTime(blob, FileTime.fromMillis(0));
+      }
       CompletionStage<EraseResult> erasure = client.eraseVersion(NAME, key, retry, AWAIT_TIMEOUT);
       ErasedKeys erased = services.local().erased();
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> erased.searchedReplicas() > 0);
@@ -450,6 +457,7 @@ final class ErasedValuesTest {
       assertVersions(cluster, kept);
       assertThat(BlobFiles.blobsIn(directory)).hasSize(1);
       Path tail = node.path().toFile().listFiles((in, name) -> name.endsWith("-tail"))[0].toPath();
+      assertThat(filesIn(quarantined)).contains("unrelated", "report");
       assertThat(filesIn(tail)).contains("unrelated");
       assertThat(BlobFiles.blobsIn(tail)).isEmpty();
     }
