@@ -3,6 +3,7 @@ package dev.ringo.testkit;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import akka.actor.ClassicActorSystemProvider;
 import akka.actor.typed.ActorSystem;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -11,6 +12,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.ringo.cluster.ProcessExits;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.rpc.DataTransport;
 import java.io.PrintStream;
 
@@ -56,6 +58,14 @@ final class PackagesTest {
           .callMethod(DataTransport.class, "get", ActorSystem.class)
           .orShould()
           .callMethod(ProcessExits.class, "get", ActorSystem.class);
+
+  @ArchTest
+  static final ArchRule onlyThePluginsAndTheWiringLookUpTheMemory =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("dev.ringo.embedded", "dev.ringo.replica.memory")
+          .should()
+          .callMethod(NodeMemory.class, "get", ClassicActorSystemProvider.class);
 
   /** Several processes share the output of {@code start-nodes}, and printf writes word by word. */
   @ArchTest
