@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.Disk;
 import java.io.IOException;
 
 /** Thrown when events have been lost to file corruption. The message gives the location. */
@@ -12,10 +13,15 @@ public final class LostEventsException extends IOException {
     super(message);
   }
 
-  /** Whether a failure was caused by corrupt or lost data rather than an I/O error. */
+  /**
+   * Whether a failure was caused by corrupt or lost data, or by an unreadable sector. Other I/O
+   * errors, such as a lack of file descriptors, say nothing about the file.
+   */
   public static boolean isDamage(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof LostEventsException || cause instanceof DamagedEntryException) {
+      if (cause instanceof LostEventsException
+          || cause instanceof DamagedEntryException
+          || Disk.isDeviceError(cause)) {
         return true;
       }
     }

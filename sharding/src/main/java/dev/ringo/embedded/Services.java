@@ -211,7 +211,10 @@ public final class Services implements Extension {
     ActorSystem<?> system = member.system();
     ReplicaActors actors = new ReplicaActors(member, local, host);
     RepairService.start(
-        member, local, host, replica -> ReplicaRewrite.rewriteUnchanged(actors, replica));
+        member,
+        local,
+        host,
+        (replica, others) -> ReplicaRewrite.rewriteUnchanged(actors, replica, others));
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(member, local);
     Eraser.start(member, local, host);

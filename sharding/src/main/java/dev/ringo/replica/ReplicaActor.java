@@ -300,7 +300,7 @@ public abstract class ReplicaActor<S extends StoredReplicaState>
     publish(state);
   }
 
-  /** Reports whether the events are damaged. An I/O error alone is no reason to drop them. */
+  /** Reports whether the events are damaged. Other failures are no reason to drop them. */
   private void onRecoveryFailed(Throwable failure) {
     context.getLog().error("The replica of {} cannot be read: {}", chunk, failure.toString());
     // The replica is still published if the actor was restarted after a failed write.

@@ -118,4 +118,9 @@ public final class Disk {
     }
     return bytes;
   }
+
+  /** Whether a failure is {@code EIO}, which Java reveals only in the message. */
+  public static boolean isDeviceError(Throwable failure) {
+    return failure instanceof IOException && failure.toString().contains("Input/output error");
+  }
 }

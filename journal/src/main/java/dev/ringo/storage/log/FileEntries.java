@@ -51,7 +51,7 @@ public record FileEntries(EntryFile file) implements EntryStore {
 
   /** A part of the file in memory, which may have the next entries too. */
   private final class Window implements Reader {
-    private final int readAheadBytes;
+    private int readAheadBytes;
     private byte[] bytes = {};
     private long from;
 
@@ -99,7 +99,13 @@ public record FileEntries(EntryFile file) implements EntryStore {
       try {
         bytes = file.read(keep, bytesToRead);
       } catch (UncheckedIOException e) {
-        throw new DamagedEntryException(offset, e.getMessage());
+        if (readAheadBytes == 0) {
+          throw new DamagedEntryException(offset, e.getMessage());
+        }
+        // The unreadable sector may belong to a later entry.
+        readAheadBytes = 0;
+        load(keep, offset, length);
+        return;
       }
       from = keep;
       if (offset + length > from + bytes.length) {

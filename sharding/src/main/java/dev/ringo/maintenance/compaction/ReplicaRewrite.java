@@ -3,6 +3,7 @@ package dev.ringo.maintenance.compaction;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Placeholder;
@@ -24,13 +25,16 @@ import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.PersistedEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * Replaces the dead entries of a closed replica by placeholders. On disk, a new data file
@@ -45,23 +49,38 @@ public final class ReplicaRewrite {
   private final PublishedReplica replica;
   private final ChunkId chunk;
   private final BitSet dead;
+  private final LongFunction<Optional<Batch>> otherReplicas;
   private final Set<String> deadBlobs = new HashSet<>();
   private final Set<String> liveBlobs = new HashSet<>();
 
   /** Prepares to remove the entries whose log indexes are set in {@code dead}. */
   ReplicaRewrite(ReplicaActors actors, PublishedReplica replica, BitSet dead) {
+    this(actors, replica, dead, index -> Optional.empty());
+  }
+
+  private ReplicaRewrite(
+      ReplicaActors actors,
+      PublishedReplica replica,
+      BitSet dead,
+      LongFunction<Optional<Batch>> otherReplicas) {
     this.system = actors.member().system();
     this.actors = actors;
     this.local = actors.local();
     this.replica = replica;
     this.chunk = replica.info().id();
     this.dead = dead;
+    this.otherReplicas = otherReplicas;
   }
 
-  /** Writes a new file with the same entries, and returns whether it replaced the old one. */
-  public static boolean rewriteUnchanged(ReplicaActors actors, PublishedReplica replica)
+  /**
+   * Writes a new file with the same entries, and returns whether it replaced the old one.
+   *
+   * @param otherReplicas provides the entry at an index that cannot be read here
+   */
+  public static boolean rewriteUnchanged(
+      ReplicaActors actors, PublishedReplica replica, LongFunction<Optional<Batch>> otherReplicas)
       throws IOException {
-    return new ReplicaRewrite(actors, replica, new BitSet()).run(() -> true);
+    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas).run(() -> true);
   }
 
   /**
@@ -114,14 +133,13 @@ public final class ReplicaRewrite {
     }
   }
 
-  /** Writes events that lead to the replica's state. Fails at a damaged entry. */
+  /** Writes events that lead to the replica's state. Fails if an entry is unavailable. */
   private void write(Replica.Rewrite rewrite, BlobFiles blobs) throws IOException {
     ReplicaLog.Snapshot state = rewrite.log();
     StagedEvents file = rewrite.file();
     file.append(new PersistedEvent(new Claimed(state.self(), state.promised(), state.info())));
     for (long done = 0; done < state.log().last(); ) {
-      List<Batch> page =
-          rewrite.entries().read(done + 1, state.log().last(), LocalLog.MAX_READ_BYTES);
+      List<Batch> page = readPage(rewrite, done + 1, blobs);
       long last = page.get(page.size() - 1).last();
       blobs.checkSpaceFor(SpaceUse.COMPACTION, LocalLog.MAX_READ_BYTES);
       file.append(
@@ -131,6 +149,28 @@ public final class ReplicaRewrite {
     }
     file.append(new PersistedEvent(new Closed(state.end())));
     file.sync();
+  }
+
+  private List<Batch> readPage(Replica.Rewrite rewrite, long from, BlobFiles blobs)
+      throws IOException {
+    try {
+      return rewrite.entries().read(from, rewrite.log().log().last(), LocalLog.MAX_READ_BYTES);
+    } catch (DamagedEntryException e) {
+      Batch fetched = otherReplicas.apply(from).orElseThrow(() -> e);
+      EntryScan entry = new EntryScan(fetched.bytes(), 0);
+      entry.next();
+      entry.verify();
+      // An entry that was compacted only here must not return without its blob.
+      if (entry
+          .blobRef()
+          .filter(it -> Files.notExists(blobs.fileOf(chunk, it.name())))
+          .isPresent()) {
+        throw new IOException("the large value of entry " + from + " is missing", e);
+      }
+      // A placeholder may leave an orphaned blob.
+      blobs.unchecked().add(chunk);
+      return List.of(fetched);
+    }
   }
 
   private List<Batch> compact(List<Batch> batches) {

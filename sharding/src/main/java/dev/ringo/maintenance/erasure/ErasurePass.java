@@ -5,6 +5,7 @@ import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasedRange;
@@ -314,6 +315,9 @@ final class ErasurePass {
         step.run(info.get());
       }
     } catch (IOException | RuntimeException e) {
+      if (Disk.isDeviceError(e) && !isQuarantined(directory)) {
+        reportDamage(chunk);
+      }
       Optional<DomainName> domain =
           member.catalog().findByChunk(chunk).map(it -> it.firstChunk().domain());
       List<Erasure> affected =
@@ -417,11 +421,15 @@ final class ErasurePass {
           derivedFileDeleter(chunk, directory, discarded));
     }
     if (leftovers.isDamaged(directory)) {
-      // Reading the entries reports the damaged ones for repair.
-      local.replicaOf(chunk).ifPresent(it -> it.stored().check(1, it.log().last()));
+      reportDamage(chunk);
     } else {
       deleteOrphans(chunk);
     }
+  }
+
+  /** Reads a replica's entries, which reports the damaged and unreadable ones for repair. */
+  private void reportDamage(ChunkId chunk) {
+    local.replicaOf(chunk).ifPresent(it -> it.stored().check(1, it.log().last()));
   }
 
   private void erase(ChunkId chunk, ErasureFilter filter, Consumer<List<ErasedRange>> deleteDerived)

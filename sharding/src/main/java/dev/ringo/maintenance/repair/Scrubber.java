@@ -18,6 +18,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replica.table.TableReplica;
+import dev.ringo.replication.Batch;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -39,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,8 +99,13 @@ public final class Scrubber {
 
   /** Replaces the file of a closed replica by one with the same entries. */
   public interface Rewriter {
-    /** Returns whether the file was replaced. Blocks. */
-    boolean rewrite(PublishedReplica replica) throws IOException;
+    /**
+     * Returns whether the file was replaced. Blocks.
+     *
+     * @param otherReplicas provides the entry at an index that cannot be read here
+     */
+    boolean rewrite(PublishedReplica replica, LongFunction<Optional<Batch>> otherReplicas)
+        throws IOException;
   }
 
   private record DamagedBlob(ChunkId chunk, String name) {}
@@ -385,12 +392,17 @@ public final class Scrubber {
     health.unattributedDamage(broken);
   }
 
-  /** Replaces the files that are still damaged after all their entries were repaired. */
+  /**
+   * Replaces the files that have unreadable sectors, or are still damaged after all their entries
+   * were repaired.
+   */
   private void rewriteDamagedFiles() {
     if (now() - rewriteFailed < REWRITE_BACKOFF.toSeconds()) {
       return;
     }
-    for (ChunkId chunk : List.copyOf(damagedSpans.keySet())) {
+    Set<ChunkId> chunks = new HashSet<>(damagedSpans.keySet());
+    chunks.addAll(health.unreadable());
+    for (ChunkId chunk : chunks) {
       PublishedReplica replica = published.get(chunk);
       try {
         if (replica != null && needsRewrite(replica)) {
@@ -412,7 +424,11 @@ public final class Scrubber {
             .flatMap(state -> state.inSync().stream())
             .filter(it -> member.view().membership().reaches(it.storeId()))
             .allMatch(replica.replica()::equals);
-    if (replica.stored().isDamaged() || isLastCopy) {
+    if (isLastCopy) {
+      return false;
+    } else if (health.unreadable().contains(chunk)) {
+      return true;
+    } else if (replica.stored().isDamaged() || !damagedSpans.containsKey(chunk)) {
       return false;
     }
     FileCheck.Part part =
@@ -425,13 +441,26 @@ public final class Scrubber {
     ChunkId chunk = replica.info().id();
     if (!replica.isClosed()) {
       local.requestSeal(chunk);
-    } else if (rewriter.rewrite(replica)) {
+    } else if (rewriter.rewrite(replica, index -> fetch(replica, index))) {
+      health.markIntact(chunk);
       damagedSpans.remove(chunk);
       health.repaired();
       LOG.info("Rewrote the damaged file of {}", chunk);
     } else {
       throw new IOException("the new file was not installed");
     }
+  }
+
+  /** Returns an entry from another replica, or its placeholder if it is erased. */
+  private Optional<Batch> fetch(PublishedReplica replica, long index) {
+    ChunkId chunk = replica.info().id();
+    return member.catalog().states().replicasOf(chunk).stream()
+        .filter(
+            it -> !it.equals(replica.replica()) && member.view().membership().reaches(it.storeId()))
+        .flatMap(it -> ReplicaComparison.fetch(member.rpc(), it, chunk, index, index).stream())
+        .flatMap(batches -> local.erased().without(replica.info(), batches).stream())
+        .filter(it -> it.first() == index && it.epoch().equals(replica.log().epochAt(index)))
+        .findFirst();
   }
 
   private boolean isErased(DamagedBlob value) {

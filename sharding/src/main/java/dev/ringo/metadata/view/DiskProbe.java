@@ -141,7 +141,7 @@ public final class DiskProbe {
     try (FileChannel file = FileChannel.open(path, directOption())) {
       file.read(DIRECT_BUFFER.duplicate(), 0);
     } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
-      if (e instanceof IOException error && error.toString().contains("Input/output error")) {
+      if (e instanceof IOException error && Disk.isDeviceError(error)) {
         throw error;
       }
     }

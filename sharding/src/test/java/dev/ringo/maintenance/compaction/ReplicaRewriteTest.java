@@ -201,6 +201,32 @@ final class ReplicaRewriteTest {
   }
 
   @Test
+  void aFileWithAnUnreadableEntryIsRewrittenFromAnotherReplica() throws Exception {
+    ActorSystem<?> system = cluster.system(1);
+    DomainName bucket = fill(cluster.system(0), "unreadable");
+    PublishedReplica replica = closed(system, bucket);
+    long file = replica.dataFileId();
+    int index = replica.stored().indexesOf(KEY, replica.seal()).findFirst().orElseThrow();
+    byte[] entry = replica.stored().entryAt(index).toByteArray();
+    long offset = replica.stored().offsetOf(index) + VALUE_BYTES / 2;
+    try (FileChannel data =
+        FileChannel.open(directoryOf(1, bucket).resolve("data"), StandardOpenOption.WRITE)) {
+      Disk.writeAll(data, offset, ByteBuffer.wrap(KEY));
+    }
+
+    eventually(
+        () -> {
+          // As the repairer does after each failed read.
+          Services.of(system).local().health().unreadable(replica.info().id(), "bad sector");
+          assertThat(closed(system, bucket).dataFileId()).isNotEqualTo(file);
+        });
+    eventually(
+        () ->
+            assertThat(closed(system, bucket).stored().entryAt(index).toByteArray())
+                .isEqualTo(entry));
+  }
+
+  @Test
   void aPlaceholderIsRepaired() throws Exception {
     DomainName bucket = fill(cluster.system(0), "placeholders");
     BitSet dead = compact(cluster.system(0), bucket);
