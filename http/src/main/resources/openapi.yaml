@@ -929,6 +929,10 @@ paths:
     post:
       summary: Starts a scrub, which verifies and repairs the on-disk replicas of all nodes
       parameters:
+        - name: discard
+          in: query
+          description: Instead, gives up this domain's entries that are damaged in all replicas
+          schema: {type: string}
         - $ref: '#/components/parameters/command'
         - $ref: '#/components/parameters/timeout'
       responses:

@@ -27,7 +27,18 @@ public final class Placeholder {
   /** The length without padding, in bytes. A shorter entry has a placeholder of its own length. */
   public static final int COMPACT_BYTES = Frame.OVERHEAD + LENGTH_OFFSET + Integer.BYTES;
 
+  /** Exceeds the length of every entry, so that a repair may pad the placeholder to any length. */
+  private static final int UNKNOWN_LENGTH = 16 << 20;
+
   private Placeholder() {}
+
+  /**
+   * Returns the placeholder of an unreadable entry. Its hash is zero, so it breaks the chunk's
+   * proofs.
+   */
+  public static byte[] ofLostEntry() {
+    return encode(new byte[HASH_BYTES], UNKNOWN_LENGTH, COMPACT_BYTES);
+  }
 
   /** Returns the placeholder that overwrites an entry with this {@link #hash} and length. */
   public static byte[] padded(byte[] hash, int length) {

@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
@@ -307,6 +308,15 @@ public interface RingoClient {
    * replicas, and repair damage.
    */
   void scrub();
+
+  /**
+   * Makes the nodes discard the entries of a domain that a scrub has found damaged in all replicas,
+   * so that their chunks can be copied again. This is final: reads then behave as if they had never
+   * been written. Completes when the nodes were asked; see {@link #scrubStatus}. Fails with a
+   * {@link dev.ringo.model.ReadException} if the domain does not exist, a node is missing, or a
+   * recovery is unconfirmed.
+   */
+  CompletionStage<Done> discardDamage(DomainName name, Duration timeout);
 
   /** Returns whether deletion, erasure and expiry are paused. Sends no request. */
   RemovalStatus removalStatus();

@@ -169,9 +169,14 @@ public final class Services implements Extension {
     return ID.apply(system);
   }
 
+  /** Starts only the metadata log, which a node needs even if its store cannot start. */
+  public static MetadataLog startLog(ActorSystem<?> system) {
+    return MetadataLog.get(system);
+  }
+
   /** Starts only the lowest layer. Akka's downing provider may have started the log already. */
   public static MemberServices startMember(ActorSystem<?> system) {
-    MetadataLog log = MetadataLog.get(system);
+    MetadataLog log = startLog(system);
     Announcements announcements = new Announcements(system, log);
     ClusterView view = new ClusterView(system, log, ProcessExits.get(system), announcements);
     NodeRpc rpc = new NodeRpc(system, view);
@@ -214,7 +219,7 @@ public final class Services implements Extension {
         member,
         local,
         host,
-        (replica, others) -> ReplicaRewrite.rewriteUnchanged(actors, replica, others));
+        (replica, others, isLost) -> ReplicaRewrite.repair(actors, replica, others, isLost));
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(member, local);
     Eraser.start(member, local, host);

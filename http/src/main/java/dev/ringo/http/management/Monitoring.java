@@ -101,7 +101,7 @@ public final class Monitoring {
       case SCRUB ->
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)
-              : requireCommandHeader(call, "scrub", () -> scrub(timeout));
+              : requireCommandHeader(call, "scrub", scrub(call, timeout));
       case ACCEPT_LOSS -> requireCommandHeader(call, "accept-loss", acceptLoss(call));
       case FORGET -> {
         Optional<String> node = call.parameters().latin1("name");
@@ -226,6 +226,18 @@ public final class Monitoring {
                             domain.get()
                                 + " has no offline chunk with a replica on a running node. If no replica is left, restore it from a backup."))
             .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
+  }
+
+  private Operation scrub(Call call, Duration timeout) {
+    Optional<DomainName> domain =
+        call.parameters().latin1("discard").flatMap(name -> call.named("domain", name));
+    return () ->
+        domain.isEmpty()
+            ? scrub(timeout)
+            : client
+                .discardDamage(domain.get(), timeout)
+                .thenCompose(done -> status.scrubs(StatusCodes.ACCEPTED, timeout))
+                .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
   private CompletionStage<HttpResponse> scrub(Duration timeout) {

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import akka.Done;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
@@ -13,6 +14,7 @@ import dev.ringo.model.Failure;
 import dev.ringo.model.LeaveStatus;
 import dev.ringo.model.NodeReport;
 import dev.ringo.model.NodeStatus;
+import dev.ringo.model.ReadException;
 import dev.ringo.model.RemovalStatus;
 import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.monitoring.ChunkAvailability;
@@ -98,6 +100,12 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public void scrub() {
     scrubs.incrementAndGet();
+  }
+
+  @Override
+  public CompletionStage<Done> discardDamage(DomainName name, Duration timeout) {
+    return CompletableFuture.failedFuture(
+        new ReadException(new Failure(Failure.Reason.UNAVAILABLE, "cannot discard in " + name)));
   }
 
   @Override

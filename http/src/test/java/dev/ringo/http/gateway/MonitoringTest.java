@@ -389,4 +389,11 @@ final class MonitoringTest {
   void sizesAreWrittenLikeDfDoes(long bytes, String written) {
     assertThat(Status.size(bytes)).isEqualTo(written);
   }
+
+  @Test
+  void aRefusalToDiscardDamageIsReturned() {
+    Reply refused = gateway.post("/mon/ring/scrub?discard=archive", "", "Ringo-Command: scrub");
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.text()).contains("cannot discard in archive");
+  }
 }

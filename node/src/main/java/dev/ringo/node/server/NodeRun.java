@@ -103,6 +103,9 @@ final class NodeRun {
   /** Null until the store has started. */
   private Services services;
 
+  /** Null until the store begins to start. */
+  private MetadataLog log;
+
   private volatile boolean hasJournalFailed;
 
   /** The address of the gateway if it was opened before the node joined. */
@@ -222,7 +225,7 @@ final class NodeRun {
   private List<Endpoint> otherNodes() {
     return Stream.concat(
             options.join().stream(),
-            MetadataLog.get(system).image().cluster().stores().stream()
+            log.image().cluster().stores().stream()
                 .filter(it -> !it.store().node().equals(options.id()))
                 .map(it -> Endpoint.parse(it.location().address())))
         .filter(it -> !SeedNodes.isSame(it, options.cluster()))
@@ -359,6 +362,8 @@ final class NodeRun {
       if (processState.encryption.isEmpty()) {
         RemotingProxy.start(system.classicSystem(), Optional.empty());
       }
+      // The log refuses a forgotten or foreign store before the journal changes it.
+      log = Services.startLog(system);
       if (!isRetired()
           && !system.settings().config().getString(MetadataDirectory.SETTING).isEmpty()) {
         openJournalOrRetire();
@@ -373,8 +378,7 @@ final class NodeRun {
   /** A journal that cannot be opened counts as a broken disk, unless another process has it. */
   private void openJournalOrRetire() throws IOException {
     Path data = options.directory().orElseThrow().path();
-    // The log refuses a forgotten or foreign store before the journal changes it.
-    MetadataLog.get(system);
+
     try {
       FileJournal.open(system);
     } catch (JournalException e) {
@@ -390,12 +394,12 @@ final class NodeRun {
   private void join(Cluster cluster) {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
-    MetadataLog log = services.member().log();
+
     log.addSeeds(seeds.addresses());
     warnIfMoved();
     if (!options.joinsOthers()
         && processState.encryption.filter(TlsBootstrap::hasNewAuthority).isEmpty()) {
-      awaitDiscovery(log);
+      awaitDiscovery();
     }
 
     if (log.isNew() && !options.joinsOthers()) {
@@ -404,9 +408,9 @@ final class NodeRun {
       }
       cluster.joinSeedNodes(seeds.addresses());
     } else if (log.isNew()) {
-      joinOthers(log, cluster, up);
+      joinOthers(cluster, up);
     }
-    awaitReady(log, up);
+    awaitReady(up);
     metadataDirectory().ifPresent(directory -> LastAddress.in(directory).write(options.address()));
   }
 
@@ -416,7 +420,7 @@ final class NodeRun {
    * no port was open for {@code ringo.node.join-timeout}, or if no node accepted the join within
    * the start timeout.
    */
-  private void joinOthers(MetadataLog log, Cluster cluster, CompletableFuture<Done> up) {
+  private void joinOthers(Cluster cluster, CompletableFuture<Done> up) {
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
     Duration backoff = MIN_JOIN_BACKOFF;
@@ -427,7 +431,7 @@ final class NodeRun {
         throw waiting.joinTimedOut(limitIfOpen);
       } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
         lastOpen = System.nanoTime();
-        addAliases(log);
+        addAliases();
         cluster.joinSeedNodes(seeds.addresses());
         waiting.awaitAtMost(backoff, up);
         backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_JOIN_BACKOFF));
@@ -443,7 +447,7 @@ final class NodeRun {
    * Keeps a first seed that has lost its state from starting a second cluster: a majority of the
    * seeds, and all running ones, must have no log either.
    */
-  private void awaitDiscovery(MetadataLog log) {
+  private void awaitDiscovery() {
     List<Endpoint> silent = new ArrayList<>(options.join());
     silent.removeIf(seed -> SeedNodes.isSame(seed, options.cluster()));
     int count = silent.size() + 1;
@@ -453,7 +457,7 @@ final class NodeRun {
     while (log.isNew()
         && (2 * silent.size() >= count || silent.stream().anyMatch(Endpoint::isListening))) {
       waiting.pause("waiting for a majority of the nodes of --join", POLL_INTERVAL);
-      addAliases(log);
+      addAliases();
       silent.removeIf(seed -> seeds.namesOf(seed).stream().anyMatch(log::isKnownToHaveNoLog));
     }
   }
@@ -461,24 +465,24 @@ final class NodeRun {
   /**
    * Time in a minority does not count toward the start timeout: the node serves reads meanwhile.
    */
-  private void awaitReady(MetadataLog log, CompletableFuture<Done> up) {
+  private void awaitReady(CompletableFuture<Done> up) {
     while (!up.isDone() || !waiting.await("waiting for its shards", RingoStore.isReady(system))) {
       if (log.isInMinority()) {
         waiting.within(setting("start-timeout"));
-        serveInMinority(log);
-        addAliases(log);
+        serveInMinority();
+        addAliases();
       }
       waiting.pause(up.isDone() ? "waiting for its shards" : "joining", POLL_INTERVAL);
     }
   }
 
-  private void addAliases(MetadataLog log) {
+  private void addAliases() {
     if (seeds.addAliases(log::hasHeardFrom, Endpoint::isListening, System.nanoTime())) {
       log.addSeeds(seeds.addresses());
     }
   }
 
-  private void serveInMinority(MetadataLog log) {
+  private void serveInMinority() {
     if (boundGateway.isEmpty()) {
       boundGateway = Optional.of(bindGateway());
       LOG.warn(

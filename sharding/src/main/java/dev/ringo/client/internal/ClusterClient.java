@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
@@ -251,6 +252,11 @@ public final class ClusterClient extends AbstractRingoClient {
   @Override
   public void scrub() {
     status.scrub();
+  }
+
+  @Override
+  public CompletionStage<Done> discardDamage(DomainName name, Duration timeout) {
+    return status.discardDamage(name, timeout);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.ringo.maintenance.compaction;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
@@ -32,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -50,19 +52,21 @@ public final class ReplicaRewrite {
   private final ChunkId chunk;
   private final BitSet dead;
   private final LongFunction<Optional<Batch>> otherReplicas;
+  private final BiPredicate<Long, BlobRef> isLost;
   private final Set<String> deadBlobs = new HashSet<>();
   private final Set<String> liveBlobs = new HashSet<>();
 
   /** Prepares to remove the entries whose log indexes are set in {@code dead}. */
   ReplicaRewrite(ReplicaActors actors, PublishedReplica replica, BitSet dead) {
-    this(actors, replica, dead, index -> Optional.empty());
+    this(actors, replica, dead, index -> Optional.empty(), (index, blob) -> false);
   }
 
   private ReplicaRewrite(
       ReplicaActors actors,
       PublishedReplica replica,
       BitSet dead,
-      LongFunction<Optional<Batch>> otherReplicas) {
+      LongFunction<Optional<Batch>> otherReplicas,
+      BiPredicate<Long, BlobRef> isLost) {
     this.system = actors.member().system();
     this.actors = actors;
     this.local = actors.local();
@@ -70,17 +74,22 @@ public final class ReplicaRewrite {
     this.chunk = replica.info().id();
     this.dead = dead;
     this.otherReplicas = otherReplicas;
+    this.isLost = isLost;
   }
 
   /**
    * Writes a new file with the same entries, and returns whether it replaced the old one.
    *
    * @param otherReplicas provides the entry at an index that cannot be read here
+   * @param isLost selects, by index and blob, the entries that become placeholders
    */
-  public static boolean rewriteUnchanged(
-      ReplicaActors actors, PublishedReplica replica, LongFunction<Optional<Batch>> otherReplicas)
+  public static boolean repair(
+      ReplicaActors actors,
+      PublishedReplica replica,
+      LongFunction<Optional<Batch>> otherReplicas,
+      BiPredicate<Long, BlobRef> isLost)
       throws IOException {
-    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas).run(() -> true);
+    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas, isLost).run(() -> true);
   }
 
   /**
@@ -182,7 +191,8 @@ public final class ReplicaRewrite {
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     for (long index = batch.first(); scan.next(); index++) {
       boolean isDead =
-          dead.get(Math.toIntExact(index)) && replica.log().epochAt(index).equals(batch.epoch());
+          (dead.get(Math.toIntExact(index)) && replica.log().epochAt(index).equals(batch.epoch()))
+              || (scan.blobRef().isPresent() && isLost.test(index, scan.blobRef().get()));
       scan.blobRef().ifPresent(blob -> (isDead ? deadBlobs : liveBlobs).add(blob.name()));
       byte[] entry = scan.toByteArray();
       bytes.writeBytes(

@@ -49,7 +49,7 @@ final class Leftovers {
   private static final String ORPHANED =
       "no entry references it yet, and it is deleted about an hour after its put";
 
-  private static final String OUT_OF_SYNC = "it is out of sync, and has to catch up ";
+  private static final String OUT_OF_SYNC = "it is out of sync, and has to catch up";
 
   private final Map<Path, Leftover> byFile = new HashMap<>();
   private final BlobFiles files;

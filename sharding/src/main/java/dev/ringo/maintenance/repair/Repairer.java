@@ -245,7 +245,7 @@ final class Repairer {
       // The rest of the entry's disk block cannot be read, so the block cannot be written.
       // The scrubber replaces the file.
       health.unreadable(
-          repair.replica().info().id(), repair + " cannot be read from the disk:  " + e.getCause());
+          repair.replica().info().id(), repair + " cannot be read from the disk: " + e.getCause());
       return Optional.of(e.toString());
     } catch (CompletionException e) {
       return Optional.of(e.toString());

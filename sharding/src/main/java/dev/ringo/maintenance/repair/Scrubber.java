@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.format.BlobRef;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
@@ -24,6 +25,7 @@ import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.storage.log.HashTree;
 import java.io.IOException;
@@ -40,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +63,8 @@ public final class Scrubber {
   private static final Duration IDLE_DELAY = Duration.ofSeconds(1);
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
   private static final Duration REWRITE_BACKOFF = Duration.ofMinutes(1);
+  private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(30);
+  private static final int DISCARD_ATTEMPTS = 3;
   private static final long MIN_RETRY_SECONDS = 2;
   private static final long MAX_RETRY_SECONDS = 3_600;
   private static final int RECHECK_BATCH_SIZE = 20;
@@ -69,10 +74,13 @@ public final class Scrubber {
   /** About 3 MiB of hashes, for 64 million entries. */
   private static final int MAX_LEAVES = 1 << 16;
 
-  public sealed interface Command permits ScrubNow, GetProgress, GetHashes {}
+  public sealed interface Command permits ScrubNow, DiscardDamage, GetProgress, GetHashes {}
 
   /** A request to read all replicas of the node as soon as possible. */
   public record ScrubNow() implements Command, ControlMessage {}
+
+  /** A request to discard the {@link IrreparableDamage} that is known in a domain. */
+  public record DiscardDamage(DomainName internalName) implements Command, ControlMessage {}
 
   public record GetProgress(ActorRef<Progress> replyTo) implements Command, ControlMessage {}
 
@@ -103,8 +111,12 @@ public final class Scrubber {
      * Returns whether the file was replaced. Blocks.
      *
      * @param otherReplicas provides the entry at an index that cannot be read here
+     * @param isLost selects, by index and blob, the entries that become placeholders
      */
-    boolean rewrite(PublishedReplica replica, LongFunction<Optional<Batch>> otherReplicas)
+    boolean rewrite(
+        PublishedReplica replica,
+        LongFunction<Optional<Batch>> otherReplicas,
+        BiPredicate<Long, BlobRef> isLost)
         throws IOException;
   }
 
@@ -137,6 +149,8 @@ public final class Scrubber {
    * When these replicas are scrubbed again. Only their entries tell which blobs are still needed.
    */
   private final DueQueue<ChunkId> retries = new DueQueue<>();
+
+  private final Set<DomainName> discarding = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isReading;
 
@@ -193,11 +207,13 @@ public final class Scrubber {
 
   private Behavior<Command> handle(Command command) {
     if (command instanceof GetProgress request) {
-      int left = requested.size() + (isReading ? 1 : 0);
+      int left = requested.size() + discarding.size() + (isReading ? 1 : 0);
       StoreHealth.Report disk = health.report(local);
       request.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
     } else if (command instanceof GetHashes request) {
       handle(request);
+    } else if (command instanceof DiscardDamage request) {
+      discarding.add(request.internalName());
     } else {
       requested.addAll(published.keySet());
       // Replicas that are still loading are scrubbed once they are loaded.
@@ -254,6 +270,7 @@ public final class Scrubber {
     }
     resources.values().orElseThrow().files().takeFailedRepairs().forEach(this::retryLater);
     recheck();
+    List.copyOf(discarding).forEach(this::discardDamage);
     rewriteDamagedFiles();
     checkMemoryBackedFiles();
     Set<ChunkId> damaged = damagedReplicas();
@@ -438,17 +455,70 @@ public final class Scrubber {
   }
 
   private void rewrite(PublishedReplica replica) throws IOException {
-    ChunkId chunk = replica.info().id();
-    if (!replica.isClosed()) {
-      local.requestSeal(chunk);
-    } else if (rewriter.rewrite(replica, index -> fetch(replica, index))) {
-      health.markIntact(chunk);
-      damagedSpans.remove(chunk);
-      health.repaired();
-      LOG.info("Rewrote the damaged file of {}", chunk);
+    if (replica.isClosed()) {
+      rewrite(replica, index -> fetch(replica, index), (index, blob) -> false);
     } else {
+      local.requestSeal(replica.info().id());
+    }
+  }
+
+  private void rewrite(
+      PublishedReplica replica,
+      LongFunction<Optional<Batch>> otherReplicas,
+      BiPredicate<Long, BlobRef> isLost)
+      throws IOException {
+    ChunkId chunk = replica.info().id();
+    if (!rewriter.rewrite(replica, otherReplicas, isLost)) {
       throw new IOException("the new file was not installed");
     }
+    health.markIntact(chunk);
+    damagedSpans.remove(chunk);
+    health.repaired();
+    LOG.info("Rewrote the damaged file of {}", chunk);
+  }
+
+  private void discardDamage(DomainName domain) {
+    Set<ChunkId> left = damagedReplicas();
+    left.removeIf(
+        chunk -> local.replicaOf(chunk).filter(it -> it.info().domain().equals(domain)).isEmpty());
+    // Another node does not answer while it replaces its own file.
+    for (int attempt = 0; attempt < DISCARD_ATTEMPTS; attempt++) {
+      for (ChunkId chunk : List.copyOf(left)) {
+        try {
+          discardDamage(awaitClosed(chunk));
+          left.remove(chunk);
+        } catch (IOException | RuntimeException e) {
+          LOG.warn("Could not discard the damage of {}: {}", chunk, e.toString());
+        }
+      }
+    }
+    discarding.remove(domain);
+  }
+
+  private void discardDamage(PublishedReplica replica) throws IOException {
+    ChunkId chunk = replica.info().id();
+    // With a damaged index, intact entries would seem lost.
+    replica.stored().checkIndex();
+    IrreparableDamage damage = new IrreparableDamage(member, replica);
+    rewrite(
+        replica,
+        index -> damage.replacementOf(index).or(() -> fetch(replica, index)),
+        (index, blob) ->
+            damagedBlobs.contains(new DamagedBlob(chunk, blob.name()))
+                && damage.isLost(index, blob));
+    requested.add(chunk);
+  }
+
+  private PublishedReplica awaitClosed(ChunkId chunk) throws IOException {
+    for (long start = System.nanoTime(); System.nanoTime() - start < SEAL_TIMEOUT.toNanos(); ) {
+      Optional<PublishedReplica> closed = local.replicaOf(chunk).filter(PublishedReplica::isClosed);
+      if (closed.isPresent()) {
+        return closed.get();
+      }
+      local.requestSeal(chunk);
+      LockSupport.parkNanos(IDLE_DELAY.toNanos());
+    }
+    throw new IOException("it was not sealed in time");
   }
 
   /** Returns an entry from another replica, or its placeholder if it is erased. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.HandOver;
@@ -176,6 +177,31 @@ public final class ClusterStatus {
 
   public void scrub() {
     nodesInRingOrder().forEach(node -> rpc.tell(node, Scrubber.NAME, new Scrubber.ScrubNow()));
+  }
+
+  public CompletionStage<Done> discardDamage(DomainName name, Duration timeout) {
+    return metadata
+        .sync(timeout)
+        .thenApply(
+            isSynced -> {
+              MetadataImage image = metadata.image();
+              DomainName internalName = image.domains().current(name);
+              if (!isSynced) {
+                throw new ReadException(Failure.NO_MAJORITY);
+              } else if (image.domains().find(internalName).isEmpty()) {
+                throw new ReadException(Failure.NO_SUCH_DOMAIN);
+              } else if (image.cluster().isRecoveryUnconfirmed()) {
+                throw unavailable("removals are paused: run 'ringo confirm-recovery' first");
+              } else if (!view.missing().isEmpty()) {
+                throw unavailable(
+                    "start or forget the nodes that may have intact replicas: " + view.missing());
+              }
+              nodesInRingOrder()
+                  .forEach(
+                      node ->
+                          rpc.tell(node, Scrubber.NAME, new Scrubber.DiscardDamage(internalName)));
+              return Done.done();
+            });
   }
 
   /** Nodes without a disk do not respond. */

@@ -14,6 +14,7 @@ import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -176,9 +177,20 @@ public final class ClusterCommands {
   static void scrub(
       @Option(names = "--status", description = "Shows the progress without starting a scrub.")
           boolean status,
+      @Option(
+              names = "--discard",
+              paramLabel = "DOMAIN",
+              description =
+                  "Instead, gives up the entries that an earlier scrub found damaged in all replicas. This is final.")
+          Optional<String> discard,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
-    Request request = status ? gateway.get(SCRUB) : gateway.post(SCRUB).with(COMMAND, "scrub");
+    if (status && discard.isPresent()) {
+      throw CommandFailure.usage("--status and --discard exclude each other");
+    }
+    String query = discard.map(name -> "?discard=" + PercentEncoding.encode(name)).orElse("");
+    Request request =
+        status ? gateway.get(SCRUB) : gateway.post(SCRUB + query).with(COMMAND, "scrub");
     List<String> rows = Reply.elements(request.text());
     List<ScrubRow> nodes = rows.stream().map(row -> Reply.as(row, ScrubRow.class)).toList();
     TextTable table =
