@@ -517,6 +517,7 @@ final class LocalReplicas {
     if (failure != null) {
       context.getLog().error("{} cannot continue from its file: {}", chunk, failure.toString());
     }
+    node.metadata().find(chunk).ifPresent(it -> node.erased().repeat(it.info().domain()));
     resume(chunk);
     stopIfEmpty(chunk);
   }

@@ -27,6 +27,7 @@ import dev.ringo.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +176,18 @@ final class OfflineChunksTest {
       assertThat(values(domain, "first")).hasSize(1);
       assertThat(values(domain, "second")).isEmpty();
       assertThat(values(domain, "later")).hasSize(1);
+
+      // An older copy of the file has a value that was erased since.
+      Path data = chunk.resolve("data");
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.exists(chunk.resolve("index")));
+      byte[] older = Files.readAllBytes(data);
+      await(cluster.client(1).erase(domain, bytes("first"), AWAIT_TIMEOUT));
+      Files.write(data, older, StandardOpenOption.WRITE);
+      restartTruncated(node, "closed", chunk);
+      assertThat(await(cluster.client(1).acceptLoss(domain, AWAIT_TIMEOUT))).isOne();
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("first"));
     }
   }
 
