@@ -33,11 +33,16 @@ public final class Placeholder {
   private Placeholder() {}
 
   /**
-   * Returns the placeholder of an unreadable entry. Its hash is zero, so it breaks the chunk's
-   * proofs.
+   * Returns the placeholder of an unreadable entry. Its hash is zero, which changes the chunk's
+   * root.
    */
   public static byte[] ofLostEntry() {
     return encode(new byte[HASH_BYTES], UNKNOWN_LENGTH, COMPACT_BYTES);
+  }
+
+  /** Whether a frame is {@link #ofLostEntry}, with any padding. */
+  public static boolean isOfLostEntry(Frame frame) {
+    return frame.has(Frame.ERASED) && frame.id().value() == 0;
   }
 
   /** Returns the placeholder that overwrites an entry with this {@link #hash} and length. */

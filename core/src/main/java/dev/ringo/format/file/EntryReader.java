@@ -5,6 +5,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.ChunkFile.Range;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -92,6 +93,7 @@ public final class EntryReader implements AutoCloseable {
 
   private long index;
   private Entry entry;
+  private final Set<Long> discarded = new HashSet<>();
   private long damageCount;
   private List<Gap> gaps = new ArrayList<>();
 
@@ -184,6 +186,9 @@ public final class EntryReader implements AutoCloseable {
   private void readEntry() {
     Frame frame = scan.frame();
     if (frame.has(Frame.SKIP)) {
+      if (Placeholder.isOfLostEntry(frame)) {
+        discarded.add(index);
+      }
       return;
     }
     if (!frame.isIntact()) {
@@ -243,6 +248,7 @@ public final class EntryReader implements AutoCloseable {
   private void begin(ChunkFile next, long chunkNumber) {
     chunk = next;
     number = chunkNumber;
+    discarded.clear();
     index = 0;
     ranges = next.ranges().iterator();
     next.damage().forEach(this::report);
@@ -256,6 +262,11 @@ public final class EntryReader implements AutoCloseable {
   /** Returns the current entry, which stays valid when the reader moves on. */
   public Entry entry() {
     return entry;
+  }
+
+  /** Whether an entry that was passed in this chunk was discarded as damaged, and not erased. */
+  public boolean wasDiscarded(long entryIndex) {
+    return discarded.contains(entryIndex);
   }
 
   /** Returns the damaged entries that were skipped since the last call. */

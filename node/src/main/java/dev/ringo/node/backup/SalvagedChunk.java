@@ -52,7 +52,7 @@ final class SalvagedChunk implements AutoCloseable {
       while (!gaps.isEmpty() && gaps.getFirst().last() < index) {
         gaps.removeFirst();
       }
-      return gaps.isEmpty() || gaps.getFirst().first() > index;
+      return (gaps.isEmpty() || gaps.getFirst().first() > index) && !reader.wasDiscarded(index);
     }
   }
 

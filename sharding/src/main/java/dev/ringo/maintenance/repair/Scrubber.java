@@ -6,6 +6,9 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.InfoFile;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
@@ -29,6 +32,8 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.storage.log.HashTree;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -500,12 +505,32 @@ public final class Scrubber {
     // With a damaged index, intact entries would seem lost.
     replica.stored().checkIndex();
     IrreparableDamage damage = new IrreparableDamage(member, replica);
-    rewrite(
-        replica,
-        index -> damage.replacementOf(index).or(() -> fetch(replica, index)),
-        (index, blob) ->
-            damagedBlobs.contains(new DamagedBlob(chunk, blob.name()))
-                && damage.isLost(index, blob));
+    // The old file stays for salvage, which can read some entries next to a damaged header.
+    Path root = FileJournal.directory(member.system());
+    Path data = root.resolve(chunk.directoryName()).resolve(EventReader.DATA_FILE);
+    Path kept =
+        root.resolve(FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis())
+            .resolve(EventReader.DATA_FILE);
+    synchronized (local.rewriteLock()) {
+      Disk.ensureDirectory(kept.getParent());
+      Files.createLink(kept, data);
+      try {
+        InfoFile.write(kept.getParent(), Map.of("persistenceId", chunk.directoryName()));
+        rewrite(
+            replica,
+            index -> fetch(replica, index).or(() -> damage.replacementOf(index)),
+            (index, blob) ->
+                damagedBlobs.contains(new DamagedBlob(chunk, blob.name()))
+                    && damage.isLost(index, blob));
+        health.quarantined();
+      } finally {
+        if (Files.isSameFile(kept, data)) {
+          Files.delete(kept);
+          Files.deleteIfExists(kept.resolveSibling(InfoFile.NAME));
+          Files.delete(kept.getParent());
+        }
+      }
+    }
     requested.add(chunk);
   }
 

@@ -10,6 +10,7 @@ import akka.stream.javadsl.Sink;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
@@ -18,12 +19,14 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +66,7 @@ final class IrreparableDamageTest {
       Awaitility.await("the copy")
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
-          .until(() -> Files.readString(added.resolve("data"), ISO_8859_1).contains("of last"));
+          .until(() -> Files.exists(added.resolve("index")));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
@@ -73,6 +76,17 @@ final class IrreparableDamageTest {
                       .containsExactly(bytes("first"), bytes("last")));
       assertThat(await(client.domain(NAME).entries().runWith(Sink.seq(), cluster.system(1))))
           .hasSize(2);
+      try (DirectoryStream<Path> kept =
+          Files.newDirectoryStream(replicas.get(0).getParent(), "damaged.*")) {
+        assertThat(kept.iterator().next().resolve("data")).content(ISO_8859_1).contains("no-blob");
+      }
+      try (EntryReader reader = EntryReader.of(ChunkFile.read(added, read -> {}), damage -> {})) {
+        reader.next();
+        long first = reader.entry().index();
+        reader.next();
+        assertThat(LongStream.rangeClosed(first, first + 4).filter(reader::wasDiscarded))
+            .containsExactly(first + 1, first + 2);
+      }
     }
   }
 
