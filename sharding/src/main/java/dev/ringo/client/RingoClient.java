@@ -367,12 +367,6 @@ public interface RingoClient {
   /** Returns the node of this process; empty if it stores no replicas. */
   CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout);
 
-  /** Returns the replicas on a node; empty if it is not a member or does not respond in time. */
-  default CompletionStage<List<ChunkStatus>> replicasOn(NodeId node, Duration timeout) {
-    return replicaReport(node, timeout)
-        .thenApply(member -> member.flatMap(NodeReport::report).orElse(List.of()));
-  }
-
   /** Returns a node's report of its replicas; empty if the node is not a member. */
   CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout);

@@ -1,6 +1,8 @@
 package dev.ringo.http.gateway;
 
 import akka.Done;
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
@@ -11,12 +13,16 @@ import dev.ringo.model.DomainEnd;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.ErasureReport;
 import dev.ringo.model.Failure;
+import dev.ringo.model.GetOptions;
 import dev.ringo.model.LeaveStatus;
 import dev.ringo.model.NodeReport;
 import dev.ringo.model.NodeStatus;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.RemovalStatus;
 import dev.ringo.model.ReplicaCountResult;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.Version;
 import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
@@ -227,5 +233,17 @@ abstract class FakeStatus extends AbstractRingoClient {
   public CompletionStage<ReplicaCountResult> setReplicaCount(
       DomainName name, int replicas, Duration timeout) {
     return done(new ReplicaCountResult.Count(replicas));
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Source<Version, NotUsed> versions(
+      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
+    throw new UnsupportedOperationException();
   }
 }

@@ -1,20 +1,13 @@
 package dev.ringo.client.internal;
 
-import akka.NotUsed;
-import akka.stream.javadsl.Source;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
-import dev.ringo.format.EntryId;
 import dev.ringo.model.Codec;
 import dev.ringo.model.DeleteResult;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.ScanCursor;
-import dev.ringo.model.Value;
-import dev.ringo.model.ValuesResult;
-import dev.ringo.model.Version;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.read.KeyVersions;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,18 +35,6 @@ public abstract class AbstractRingoClient implements RingoClient {
   @Override
   public final CompletionStage<DeleteResult> deleteTable(DomainName table, Duration timeout) {
     return delete(table, true, timeout);
-  }
-
-  @Override
-  public CompletionStage<ValuesResult<Value>> getVersion(
-      DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return new KeyVersions(within -> get(domain, key, within), options).find(id);
-  }
-
-  @Override
-  public Source<Version, NotUsed> versions(
-      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
-    return new KeyVersions(within -> get(domain, key, within), options).versions(after);
   }
 
   protected abstract CompletionStage<DeleteResult> delete(

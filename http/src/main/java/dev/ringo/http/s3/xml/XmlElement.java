@@ -66,10 +66,6 @@ public final class XmlElement {
     }
   }
 
-  public String name() {
-    return name;
-  }
-
   /** Checks that this element has no text, and only children with these names. Returns it. */
   public XmlElement allow(String... names) {
     if (!text.toString().isBlank()) {
