@@ -199,6 +199,9 @@ final class NodeRun {
       // On a new disk, the node may have neither a log nor certificates.
       NodeOptions next = options.with(directory, otherNodes());
       processState.roles = next.roles();
+      if (processState.encryption.isPresent()) {
+        processState.encryption.get().restoreAuthority();
+      }
       processState.encryption =
           TlsBootstrap.prepare(
               NodeConfig.of(next, processState.roles), next.address(), false, Optional.empty());

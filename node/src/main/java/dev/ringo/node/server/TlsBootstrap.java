@@ -39,6 +39,9 @@ public final class TlsBootstrap {
   /** Whether this start created the certificate authority. */
   private final boolean isNew;
 
+  /** The last authority that was in the directory, whose disk may be lost. */
+  private volatile Optional<CertificateAuthority> lastAuthority = Optional.empty();
+
   private Instant warned = Instant.MIN;
 
   private TlsBootstrap(Path directory, NodeAddress address, List<String> s3Hosts, boolean isNew) {
@@ -131,8 +134,20 @@ public final class TlsBootstrap {
 
   private void renew() throws IOException {
     Optional<CertificateAuthority> authority = CertificateAuthority.in(directory);
+    if (CertificateAuthority.hasCertificates(directory)) {
+      lastAuthority = authority;
+    }
     if (authority.isPresent()) {
       OwnCertificates.renew(directory, authority.get(), address.host(), s3Hosts);
+    }
+  }
+
+  /**
+   * Writes the authority to a disk that has replaced this node's, so that it needs no invitation.
+   */
+  void restoreAuthority() throws IOException {
+    if (lastAuthority.isPresent() && !CertificateAuthority.hasCertificates(directory)) {
+      lastAuthority.get().writeFirst(directory, true);
     }
   }
 

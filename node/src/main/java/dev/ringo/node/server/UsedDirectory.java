@@ -28,7 +28,7 @@ record UsedDirectory(Path file) {
   NodeDirectory open(NodeDisks disks, Path data) throws IOException {
     if (names(data) && NodeDirectory.find(data).filter(Files::exists).isEmpty()) {
       throw CommandFailure.usage(
-          "--data: %s has lost this service's node: mount its disk. For a new, empty node, delete %s"
+          "--data: %s has lost this service's node: mount its disk. On a replacement disk, create an empty directory named by the node's id. For a new, empty node, delete %s"
               .formatted(data, file));
     }
     NodeDirectory opened = disks.open();

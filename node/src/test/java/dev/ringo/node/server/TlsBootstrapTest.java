@@ -117,4 +117,17 @@ final class TlsBootstrapTest {
         .satisfies(key -> assertThat(key).hasContent("the operator's"));
     assertThat(CertificateAuthority.in(directory)).contains(authority);
   }
+
+  @Test
+  void aRunningNodeTakesItsAuthorityToANewDisk() throws IOException {
+    Path tls = directory.resolve("tls");
+    Config config = config("ringo.tls.directory=" + tls);
+    TlsBootstrap running = prepare("ringo.tls.directory=" + tls).orElseThrow();
+    Path oldDisk = Files.move(tls, directory.resolve("old"));
+
+    running.restoreAuthority();
+
+    assertThat(TlsBootstrap.prepare(config, REACHABLE, false, Optional.empty())).isPresent();
+    assertThat(tls.resolve("ca.crt")).hasSameTextualContentAs(oldDisk.resolve("ca.crt"));
+  }
 }
