@@ -1,4 +1,4 @@
-package dev.ringo.node.server;
+package dev.ringo.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.ringo.node.server;
+package dev.ringo.cluster;
 
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;

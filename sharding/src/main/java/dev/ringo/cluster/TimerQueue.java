@@ -1,4 +1,4 @@
-package dev.ringo.node.server;
+package dev.ringo.cluster;
 
 import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
