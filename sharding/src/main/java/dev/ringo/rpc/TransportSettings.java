@@ -72,11 +72,10 @@ record TransportSettings(
     Config artery = config.getConfig("akka.remote.artery");
     InetSocketAddress bound =
         new InetSocketAddress(hostOr(artery.getString("bind.hostname"), ownHost), 0);
-    if (artery.getInt("canonical.port") != 0
-        && (bound.isUnresolved() || !bound.getAddress().isLoopbackAddress())) {
+    if (bound.isUnresolved() || !bound.getAddress().isLoopbackAddress()) {
       throw new ConfigException.BadValue(
           "ringo.tls.proxy",
-          "peers without a certificate could exhaust the heap: set it to this member's HOST:PORT,"
+          "peers without a certificate could exhaust the heap: give this member a fixed port, set this to its HOST:PORT,"
               + " and akka.remote.artery.bind to { hostname = \"127.0.0.1\", port = 0 }");
     }
   }

@@ -45,6 +45,10 @@ class TransportSettingsTest {
             .withFallback(ConfigFactory.load());
     assertThatThrownBy(() -> TransportSettings.requireProxy(direct, "10.1.2.3"))
         .hasMessageContaining("ringo.tls.proxy");
+    Config anyPort =
+        ConfigFactory.parseString("akka.remote.artery.canonical.port = 0").withFallback(direct);
+    assertThatThrownBy(() -> TransportSettings.requireProxy(anyPort, "10.1.2.3"))
+        .hasMessageContaining("a fixed port");
     TransportSettings.requireProxy(direct, "127.0.0.1");
     TransportSettings.requireProxy(
         ConfigFactory.parseString("akka.remote.artery.bind.hostname = 127.0.0.1")
