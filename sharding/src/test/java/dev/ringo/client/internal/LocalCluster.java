@@ -270,9 +270,12 @@ public final class LocalCluster implements AutoCloseable {
                         system -> Cluster.get(system).state().members().size() == systems.size()));
   }
 
-  /** Waits until running stores have replaced the crashed voters, so that another may crash. */
+  /**
+   * Waits until a majority of the voters outlasts another crash. A crashed voter may keep its vote:
+   * a join before the leader misses it makes five voters, and leaves no store to replace it.
+   */
   void awaitVoters() {
-    Awaitility.await("all voters to be running")
+    Awaitility.await("the voters to tolerate a crash")
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> MetadataHealth.of(MetadataLog.get(system(0))),
@@ -282,12 +285,12 @@ public final class LocalCluster implements AutoCloseable {
                       .flatMap(it -> Services.of(it).member().view().self().stream())
                       .map(NodeName::id)
                       .toList();
-              return log.leader().isPresent()
-                  && log.copies().stream()
-                      .allMatch(
-                          it ->
-                              it.role() == MetadataHealth.Role.OBSERVER
-                                  || running.contains(it.node().id()));
+              long votersUp =
+                  log.copies().stream()
+                      .filter(it -> it.role() != MetadataHealth.Role.OBSERVER)
+                      .filter(it -> running.contains(it.node().id()))
+                      .count();
+              return 2 * (votersUp - 1) > log.voters();
             });
   }
 

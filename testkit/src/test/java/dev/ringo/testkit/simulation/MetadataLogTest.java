@@ -120,6 +120,18 @@ final class MetadataLogTest {
   }
 
   @Test
+  void aJoinJustAfterACrashLeavesVotersThatTolerateAnother() {
+    grow(4);
+    followers().get(0).crash();
+    grow(1);
+    world.runFor(LONG_MILLIS);
+    assertThat(world.status().voters().voters()).as("the crashed voter counts").hasSize(5);
+
+    world.leader().crash();
+    world.awaitService(SOON);
+  }
+
+  @Test
   void aLeaderThatStopsNeedsNoTimeout() {
     grow(3);
     MetadataNode leader = world.leader();
