@@ -364,6 +364,19 @@ final class SalvageTest {
     Files.writeString(one.resolve("erased"), "damaged line\n");
     assertThat(salvage(one, "--only", "bucket", "--as", "refused")).isEqualTo(ExitCode.FAILED);
     assertThat(names()).doesNotContain(DomainName.of("refused"));
+    Files.writeString(stale.resolve("catalog"), "damaged");
+    assertThat(
+            salvage(
+                stale,
+                one,
+                other,
+                "--only",
+                "bucket",
+                "--as",
+                "accepted",
+                "--accept-lost-removals"))
+        .isZero();
+    assertThat(entries("accepted")).containsExactly("object=2", "parts=LARGE");
   }
 
   @Test

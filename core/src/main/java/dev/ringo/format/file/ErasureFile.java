@@ -23,7 +23,7 @@ public final class ErasureFile {
 
   private final Path file;
 
-  /** The length of the intact lines, in bytes. */
+  /** The length of the lines before the first damaged one, in bytes. */
   private long end;
 
   public ErasureFile(Path nodeDirectory) {
@@ -31,9 +31,9 @@ public final class ErasureFile {
   }
 
   /**
-   * Passes on the erasures, if the file exists. An interrupted append is ignored.
+   * Passes on the intact erasures, if the file exists. An interrupted append is ignored.
    *
-   * @throws IOException at the first damaged line
+   * @throws IOException after that, if a line is damaged
    */
   public void read(Consumer<Erasure> consumer) throws IOException {
     end = 0;
@@ -41,20 +41,25 @@ public final class ErasureFile {
       return;
     }
     long size = Files.size(file);
+    long offset = 0;
     try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
       for (String line = lines.readLine();
-          line != null && end + line.length() < size;
+          line != null && offset + line.length() < size;
           line = lines.readLine()) {
-        if (!line.equals(withCrc(line.substring(line.indexOf(' ') + 1)))) {
-          throw new IOException(file + " is damaged at byte " + end);
+        long next = offset + line.length() + 1;
+        if (line.equals(withCrc(line.substring(line.indexOf(' ') + 1)))) {
+          consumer.accept(parse(line));
+          end = end == offset ? next : end;
         }
-        consumer.accept(parse(line));
-        end += line.length() + 1;
+        offset = next;
       }
+    }
+    if (end < offset) {
+      throw new IOException(file + " is damaged at byte " + end);
     }
   }
 
-  /** Durably adds erasures after the intact lines that {@link #read} has found. */
+  /** Durably adds erasures after those that {@link #read} has found before any damage. */
   public void append(Collection<Erasure> erasures) throws IOException {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

@@ -42,10 +42,13 @@ final class ErasureFileTest {
   }
 
   @Test
-  void aChangedTimeIsDetected() throws IOException {
-    new ErasureFile(node).append(List.of(FIRST));
+  void aChangedTimeIsDetectedAndHidesNoLaterErasure() throws IOException {
+    new ErasureFile(node).append(List.of(FIRST, SECOND));
     Path path = node.resolve("erased");
-    Files.writeString(path, Files.readString(path).replace(" 100 ", " 900 "));
-    assertThatThrownBy(() -> read(new ErasureFile(node))).hasMessageContaining("damaged");
+    Files.writeString(path, Files.readString(path).replaceFirst(" 100 ", " 900 "));
+    List<Erasure> intact = new ArrayList<>();
+    assertThatThrownBy(() -> new ErasureFile(node).read(intact::add))
+        .hasMessageEndingWith("damaged at byte 0");
+    assertThat(intact).containsExactly(SECOND);
   }
 }

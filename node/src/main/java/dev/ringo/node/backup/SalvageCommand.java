@@ -68,6 +68,13 @@ public final class SalvageCommand implements Callable<Integer> {
   private boolean addsAbsentKeys;
 
   @Option(
+      names = "--accept-lost-removals",
+      description =
+          "Continues if a directory's record of deletions, expiry or erasures is damaged. Values"
+              + " can come back unless another directory or the cluster knows of their removal.")
+  private boolean acceptsLostRemovals;
+
+  @Option(
       names = "--temp",
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
@@ -91,6 +98,7 @@ public final class SalvageCommand implements Callable<Integer> {
       for (Path directory : directories) {
         source.add(directory.toRealPath(), scratch);
       }
+      checkRemovals();
       salvageAll(scratch);
       return ExitCode.OK;
     } finally {
@@ -99,6 +107,15 @@ public final class SalvageCommand implements Callable<Integer> {
           Files.delete(file);
         }
       }
+    }
+  }
+
+  private void checkRemovals() {
+    source.lostRemovals().forEach(SalvageCommand::printNotice);
+    if (!source.lostRemovals().isEmpty() && !acceptsLostRemovals) {
+      throw CommandFailure.failed(
+          "deleted, expired or erased values could come back: give the directories of all nodes,"
+              + " which may know of them too, and add --accept-lost-removals");
     }
   }
 

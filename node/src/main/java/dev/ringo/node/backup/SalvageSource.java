@@ -63,6 +63,7 @@ final class SalvageSource {
   private final List<MetadataImage> images = new ArrayList<>();
   private final List<CatalogFile> catalogs = new ArrayList<>();
   private final List<String> unreadable = new ArrayList<>();
+  private final List<String> lostRemovals = new ArrayList<>();
   private ErasuresImage erased = ErasuresImage.EMPTY;
 
   /**
@@ -94,18 +95,26 @@ final class SalvageSource {
     Optional<MetadataImage> image = LogFiles.readImage(node);
     image.ifPresent(images::add);
     image.ifPresent(it -> erased = erased.withAll(it.erasures().all().toList()));
+    // These two files can lag behind the metadata log, but outlast its loss.
+    List<IOException> failures = new ArrayList<>();
     try {
-      // These two files can lag behind the metadata log, but outlast its loss.
       new ErasureFile(node).read(erasure -> erased = erased.with(erasure));
+    } catch (IOException e) {
+      failures.add(e);
+    }
+    try {
       catalogs.add(CatalogFile.of(node));
     } catch (IOException e) {
-      if (image.isEmpty()) {
-        throw CommandFailure.failed(
-            CommandFailure.reason(e)
-                + ". Replace the file with that of another node, or move it away, which can bring"
-                + " back deleted, expired or erased values");
-      }
+      failures.add(e);
     }
+    if (image.isEmpty()) {
+      failures.forEach(it -> lostRemovals.add(CommandFailure.reason(it)));
+    }
+  }
+
+  /** Returns a message for each damaged file of removals whose directory has no metadata log. */
+  List<String> lostRemovals() {
+    return lostRemovals;
   }
 
   private static boolean isQuarantined(Path directory) {
