@@ -1,6 +1,8 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.journal.ErasedRange;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.store.ErasedKeys;
@@ -9,7 +11,12 @@ import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +46,44 @@ public record NodeResources(
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
     return deleteBlobs(system, chunk, id.startsWith(ChunkId.TABLE_PREFIX))
         .thenCompose(done -> store.deleteEmpty(system, id));
+  }
+
+  /**
+   * Erases in a stopped replica whose file is rolled back, and so may be older than erasures that
+   * count as complete. It comes before the file is accepted or quarantined, so a crash repeats it.
+   */
+  public CompletionStage<Void> repeatErasures(ActorSystem<?> system, ChunkId chunk, String id) {
+    Optional<ChunkInfo> info =
+        metadata
+            .find(chunk)
+            .map(ChunkState::info)
+            .filter(it -> !it.isTable() && erased.has(it.domain()));
+    if (info.isEmpty() || !FileJournal.isRolledBack(system, id)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return store
+        .deleteIndex(system, id)
+        .thenRunAsync(
+            () -> eraseEntries(system, info.get(), id),
+            system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));
+  }
+
+  private void eraseEntries(ActorSystem<?> system, ChunkInfo info, String id) {
+    try {
+      FileJournal.erase(
+          system,
+          id,
+          entry -> erased.isErased(info, entry),
+          ranges -> deleteBlobsOf(info.id(), ranges));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void deleteBlobsOf(ChunkId chunk, List<ErasedRange> ranges) {
+    ranges.stream()
+        .flatMap(it -> it.blob().stream())
+        .forEach(blob -> blobs.orElseThrow().files().delete(chunk, blob.name()));
   }
 
   private CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {

@@ -508,8 +508,12 @@ final class LocalReplicas {
   }
 
   private void acceptLoss(ChunkId chunk) {
+    ActorSystem<?> system = context.getSystem();
+    String id = persistenceIdOf(chunk);
+    boolean isTable = isTable(chunk);
     context.pipeToSelf(
-        node.store().acceptLoss(context.getSystem(), persistenceIdOf(chunk), isTable(chunk)),
+        node.repeatErasures(system, chunk, id)
+            .thenCompose(done -> node.store().acceptLoss(system, id, isTable)),
         (done, failure) -> new Step(() -> onLossAccepted(chunk, failure)));
   }
 
@@ -517,7 +521,6 @@ final class LocalReplicas {
     if (failure != null) {
       context.getLog().error("{} cannot continue from its file: {}", chunk, failure.toString());
     }
-    node.metadata().find(chunk).ifPresent(it -> node.erased().repeat(it.info().domain()));
     resume(chunk);
     stopIfEmpty(chunk);
   }
@@ -531,9 +534,17 @@ final class LocalReplicas {
 
   private void rename(ChunkId chunk) {
     String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis();
+    ActorSystem<?> system = context.getSystem();
+    String id = persistenceIdOf(chunk);
     context.pipeToSelf(
-        FileJournal.quarantine(
-            context.getSystem(), persistenceIdOf(chunk), name, SealedIndexStore.FILES),
+        node.repeatErasures(system, chunk, id)
+            .exceptionally(
+                failure -> {
+                  // The rebuild must not wait for a file that may never be readable.
+                  system.log().error("{} may have erased values: {}", name, failure.toString());
+                  return null;
+                })
+            .thenCompose(done -> FileJournal.quarantine(system, id, name, SealedIndexStore.FILES)),
         (done, failure) -> new Step(() -> onRenamed(chunk, name, failure)));
   }
 

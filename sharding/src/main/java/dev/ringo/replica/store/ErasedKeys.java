@@ -74,6 +74,9 @@ public final class ErasedKeys {
       finished.read(erasure -> known = new Known(known.logged, known.unlogged.with(erasure)));
     } catch (IOException e) {
       LOG.warn("Repeating erasures: {}", e.toString());
+      // The next append overwrites the lines after the damage.
+      known.unlogged.all().forEach(unfinished::add);
+      generation = 1;
     }
   }
 
@@ -149,16 +152,6 @@ public final class ErasedKeys {
   /** Returns the erasures whose entries may still be in replicas of this node. */
   public synchronized Set<Erasure> unfinished() {
     return new HashSet<>(unfinished);
-  }
-
-  /** Applies a domain's erasures again, because one of its files may be older than they are. */
-  public synchronized void repeat(DomainName domain) {
-    if (unfinished.addAll(
-        Stream.concat(known.logged.all(), known.unlogged.all())
-            .filter(it -> it.domain().equals(domain))
-            .toList())) {
-      generation++;
-    }
   }
 
   /** Durably records that erasures are complete on this node. One thread at a time. */

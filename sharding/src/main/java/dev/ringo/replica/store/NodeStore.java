@@ -100,7 +100,8 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
         : CompletableFuture.completedFuture(null);
   }
 
-  private CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
+  /** Deletes the index files of a replica on disk. */
+  public CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
     return CompletableFuture.runAsync(
         () -> {
           try (EntryFile data = EntryFile.of(system, persistenceId)) {

@@ -10,6 +10,7 @@ import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.FetchResult;
 import dev.ringo.model.GetOptions;
@@ -185,9 +186,17 @@ final class OfflineChunksTest {
       Files.write(data, older, StandardOpenOption.WRITE);
       restartTruncated(node, "closed", chunk);
       assertThat(await(cluster.client(1).acceptLoss(domain, AWAIT_TIMEOUT))).isOne();
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("first"));
+      // The new id in the first frame accepts the file. No crash after that may leave the value.
+      String firstFrame =
+          new String(older, 0, EventReader.firstFrame(1).length, StandardCharsets.ISO_8859_1);
+      String accepted =
+          Awaitility.await()
+              .atMost(AWAIT_TIMEOUT)
+              .pollInterval(Duration.ofMillis(1))
+              .until(
+                  () -> Files.readString(data, StandardCharsets.ISO_8859_1),
+                  it -> !it.startsWith(firstFrame));
+      assertThat(accepted).doesNotContain("first");
     }
   }
 
