@@ -46,7 +46,12 @@ public final class ReconcileQueue {
    * @param isMove whether the chunk is fully replicated, and only misplaced
    * @param bytes how much may have to be copied
    */
-  public record Need(int survivors, Role role, boolean isMove, long bytes) {}
+  public record Need(int survivors, Role role, boolean isMove, long bytes) {
+    /** The report of a witness seldom leads to a copy of the whole chunk. */
+    boolean isLargeRepair() {
+      return !isMove && role != Role.WITNESS && bytes >= LARGE_BYTES;
+    }
+  }
 
   /**
    * The limits of a queue.
@@ -55,7 +60,18 @@ public final class ReconcileQueue {
    * @param moves maximum number of those that are moves
    * @param bytesPerSecond expected copy rate of the whole window
    */
-  public record Limits(int window, int moves, long bytesPerSecond) {}
+  public record Limits(int window, int moves, long bytesPerSecond) {
+    /**
+     * Returns how many large repairs use up the rate. More would only delay the most endangered
+     * chunks, and fill the queues in which clients' requests and shard allocations wait.
+     */
+    long largeRepairs() {
+      return bytesPerSecond == 0 ? window : Math.max(2, bytesPerSecond / LARGE_BYTES);
+    }
+  }
+
+  /** The size from which a chunk is large, and the bytes per second that its copy should get. */
+  static final long LARGE_BYTES = 16L * 1024 * 1024;
 
   private static final long SECOND = 1_000_000_000;
   static final long BACKUP_DELAY = 5 * SECOND;
@@ -232,6 +248,10 @@ public final class ReconcileQueue {
     if (task.need.isMove() && moves.size() >= limits.moves()) {
       return evictOneOf(moves, now);
     }
+    List<Task> large = running.stream().filter(other -> other.need.isLargeRepair()).toList();
+    if (task.need.isLargeRepair() && large.size() >= limits.largeRepairs()) {
+      return evictOneOf(large, now);
+    }
     return running.size() < limits.window() || evictOneOf(running, now);
   }
 
@@ -255,7 +275,11 @@ public final class ReconcileQueue {
    * lease that did not adapt to a slow cluster would let owners pile up.
    */
   private long leaseOf(Task task) {
-    long copySeconds = task.need.bytes() * limits.window() / Math.max(1, limits.bytesPerSecond());
+    long sharing =
+        task.need.isLargeRepair()
+            ? Math.min(limits.window(), LEASE_FACTOR * limits.largeRepairs())
+            : limits.window();
+    long copySeconds = task.need.bytes() * sharing / Math.max(1, limits.bytesPerSecond());
     long expected = Math.max(copySeconds * SECOND, LEASE_FACTOR * averageDuration);
     return MIN_LEASE + Math.min(expected, MAX_LEASE);
   }

@@ -110,6 +110,19 @@ final class ReconcileQueueTest {
   }
 
   @Test
+  void largeRepairsTakeTurnsAndLeaveSlotsForUrgentWork() {
+    List<ChunkId> large =
+        offer("large", 100, new Need(2, Role.PRIMARY, false, ReconcileQueue.LARGE_BYTES));
+    assertThat(queue.poll(0)).isEqualTo(large.subList(0, 2));
+    queue.remove(large.get(0), 0);
+    assertThat(queue.poll(0)).containsExactly(large.get(2));
+    assertThat(queue.poll(3600 * SECOND)).as("stuck ones yield").isEqualTo(large.subList(3, 5));
+
+    List<ChunkId> urgent = offer("urgent", WINDOW - 2, repair(1));
+    assertThat(queue.poll(3600 * SECOND)).isEqualTo(urgent);
+  }
+
+  @Test
   void movesLeaveSlotsForRepairs() {
     offer("moves", 100, new Need(3, Role.PRIMARY, true, 0));
     assertThat(queue.poll(0)).hasSize(MOVES);
