@@ -66,7 +66,8 @@ public final class ReconcileQueue {
      * chunks, and fill the queues in which clients' requests and shard allocations wait.
      */
     long largeRepairs() {
-      return bytesPerSecond == 0 ? window : Math.max(2, bytesPerSecond / LARGE_BYTES);
+      long atRate = bytesPerSecond == 0 ? window : bytesPerSecond / LARGE_BYTES;
+      return Math.max(2, Math.min(atRate, window / 2));
     }
   }
 
@@ -130,17 +131,22 @@ public final class ReconcileQueue {
     }
   }
 
+  /** Chunks that wait for a slot. */
+  private static final class Ready {
+    final NavigableSet<Task> fresh = new TreeSet<>(BY_URGENCY);
+
+    /** Retries take turns, so that chunks that are stuck for good cannot starve the others. */
+    final NavigableSet<Task> retries =
+        new TreeSet<>(
+            Comparator.<Task, Boolean>comparing(task -> task.need.isMove())
+                .thenComparingLong(task -> task.sequence));
+  }
+
   private final Limits limits;
   private final Map<ChunkId, Task> tasks = new HashMap<>();
   private final DueQueue<Task> delayed = new DueQueue<>();
-  private final NavigableSet<Task> ready = new TreeSet<>(BY_URGENCY);
-
-  /** Retries take turns, so that chunks that are stuck for good cannot starve the others. */
-  private final NavigableSet<Task> readyRetries =
-      new TreeSet<>(
-          Comparator.<Task, Boolean>comparing(task -> task.need.isMove())
-              .thenComparingLong(task -> task.sequence));
-
+  private final Ready largeRepairs = new Ready();
+  private final Ready others = new Ready();
   private final Set<Task> running = new LinkedHashSet<>();
   private final DueQueue<Task> reports = new DueQueue<>();
   private long sequence;
@@ -208,7 +214,9 @@ public final class ReconcileQueue {
     }
     boolean isAdmitted = true;
     while (isAdmitted) {
-      isAdmitted = admitNext(now);
+      isAdmitted =
+          admitNext(largeRepairs, limits.largeRepairs() / 2, now)
+              || admitNext(others, limits.window() / RETRY_SHARE, now);
     }
     List<Task> due = reports.poll(now, limits.window());
     for (Task task : due) {
@@ -219,15 +227,14 @@ public final class ReconcileQueue {
     return due.stream().map(task -> task.chunk).toList();
   }
 
-  private boolean admitNext(long now) {
-    long retries = running.stream().filter(Task::isRetry).count();
+  private boolean admitNext(Ready ready, long retrySlots, long now) {
+    long retries =
+        running.stream().filter(task -> task.isRetry() && readyOf(task) == ready).count();
     boolean retryFirst =
-        retries < limits.window() / RETRY_SHARE
-            && !readyRetries.isEmpty()
-            && !readyRetries.first().need.isMove();
-    return (retryFirst && admitFirst(readyRetries, now))
-        || admitFirst(ready, now)
-        || admitFirst(readyRetries, now);
+        retries < retrySlots && !ready.retries.isEmpty() && !ready.retries.first().need.isMove();
+    return (retryFirst && admitFirst(ready.retries, now))
+        || admitFirst(ready.fresh, now)
+        || admitFirst(ready.retries, now);
   }
 
   private boolean admitFirst(NavigableSet<Task> candidates, long now) {
@@ -244,6 +251,10 @@ public final class ReconcileQueue {
   }
 
   private boolean makeRoomFor(Task task, long now) {
+    if (task.need.isMove() && !largeRepairs.fresh.isEmpty()) {
+      // It would take its rate from them.
+      return false;
+    }
     List<Task> moves = running.stream().filter(other -> other.need.isMove()).toList();
     if (task.need.isMove() && moves.size() >= limits.moves()) {
       return evictOneOf(moves, now);
@@ -285,7 +296,11 @@ public final class ReconcileQueue {
   }
 
   private NavigableSet<Task> readySetOf(Task task) {
-    return task.isRetry() ? readyRetries : ready;
+    return task.isRetry() ? readyOf(task).retries : readyOf(task).fresh;
+  }
+
+  private Ready readyOf(Task task) {
+    return task.need.isLargeRepair() ? largeRepairs : others;
   }
 
   /** Returns when to {@link #poll} next; {@link Long#MAX_VALUE} if the queue is empty. */

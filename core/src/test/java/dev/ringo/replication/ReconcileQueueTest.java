@@ -110,7 +110,8 @@ final class ReconcileQueueTest {
   }
 
   @Test
-  void largeRepairsTakeTurnsAndLeaveSlotsForUrgentWork() {
+  void largeRepairsTakeTurnsAndDelayOnlyMoves() {
+    offer("moves", 1, new Need(3, Role.PRIMARY, true, 0));
     List<ChunkId> large =
         offer("large", 100, new Need(2, Role.PRIMARY, false, ReconcileQueue.LARGE_BYTES));
     assertThat(queue.poll(0)).isEqualTo(large.subList(0, 2));
@@ -118,8 +119,12 @@ final class ReconcileQueueTest {
     assertThat(queue.poll(0)).containsExactly(large.get(2));
     assertThat(queue.poll(3600 * SECOND)).as("stuck ones yield").isEqualTo(large.subList(3, 5));
 
-    List<ChunkId> urgent = offer("urgent", WINDOW - 2, repair(1));
-    assertThat(queue.poll(3600 * SECOND)).isEqualTo(urgent);
+    assertThat(queue.poll(7200 * SECOND))
+        .as("a retry gets one slot")
+        .containsExactly(large.get(1), large.get(5));
+
+    List<ChunkId> small = offer("small", WINDOW - 2, repair(2));
+    assertThat(queue.poll(7200 * SECOND)).isEqualTo(small);
   }
 
   @Test
