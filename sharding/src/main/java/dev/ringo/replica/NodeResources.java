@@ -52,7 +52,7 @@ public record NodeResources(
    * Erases in a stopped replica whose file is rolled back, and so may be older than erasures that
    * count as complete. It comes before the file is accepted or quarantined, so a crash repeats it.
    */
-  public CompletionStage<Void> repeatErasures(ActorSystem<?> system, ChunkId chunk, String id) {
+  public CompletionStage<Void> eraseRolledBack(ActorSystem<?> system, ChunkId chunk, String id) {
     Optional<ChunkInfo> info =
         metadata
             .find(chunk)
@@ -62,7 +62,7 @@ public record NodeResources(
       return CompletableFuture.completedFuture(null);
     }
     return store
-        .deleteIndex(system, id)
+        .deleteDerivedFiles(system, id)
         .thenRunAsync(
             () -> eraseEntries(system, info.get(), id),
             system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));

@@ -512,7 +512,7 @@ final class LocalReplicas {
     String id = persistenceIdOf(chunk);
     boolean isTable = isTable(chunk);
     context.pipeToSelf(
-        node.repeatErasures(system, chunk, id)
+        node.eraseRolledBack(system, chunk, id)
             .thenCompose(done -> node.store().acceptLoss(system, id, isTable)),
         (done, failure) -> new Step(() -> onLossAccepted(chunk, failure)));
   }
@@ -521,8 +521,16 @@ final class LocalReplicas {
     if (failure != null) {
       context.getLog().error("{} cannot continue from its file: {}", chunk, failure.toString());
     }
+    repeatErasures(chunk);
     resume(chunk);
     stopIfEmpty(chunk);
+  }
+
+  /**
+   * Finds what is not an intact entry of a rolled-back file: damage, orphans and discarded puts.
+   */
+  private void repeatErasures(ChunkId chunk) {
+    node.metadata().find(chunk).ifPresent(it -> node.erased().repeat(it.info().domain()));
   }
 
   /** Restarts a replica whose files were not quarantined. */
@@ -536,8 +544,9 @@ final class LocalReplicas {
     String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis();
     ActorSystem<?> system = context.getSystem();
     String id = persistenceIdOf(chunk);
+    boolean isRolledBack = FileJournal.isRolledBack(system, id);
     context.pipeToSelf(
-        node.repeatErasures(system, chunk, id)
+        node.eraseRolledBack(system, chunk, id)
             .exceptionally(
                 failure -> {
                   // The rebuild must not wait for a file that may never be readable.
@@ -545,10 +554,10 @@ final class LocalReplicas {
                   return null;
                 })
             .thenCompose(done -> FileJournal.quarantine(system, id, name, SealedIndexStore.FILES)),
-        (done, failure) -> new Step(() -> onRenamed(chunk, name, failure)));
+        (done, failure) -> new Step(() -> onRenamed(chunk, name, isRolledBack, failure)));
   }
 
-  private void onRenamed(ChunkId chunk, String name, Throwable failure) {
+  private void onRenamed(ChunkId chunk, String name, boolean isRolledBack, Throwable failure) {
     if (failure != null) {
       context.getLog().error("{} cannot be quarantined: {}", chunk, failure.toString());
       resume(chunk);
@@ -556,6 +565,9 @@ final class LocalReplicas {
     }
     inventory.transition(chunk, ReplicaLifecycle.ABSENT);
     health.quarantined();
+    if (isRolledBack) {
+      repeatErasures(chunk);
+    }
     context
         .getLog()
         .error(

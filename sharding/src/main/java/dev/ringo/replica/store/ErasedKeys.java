@@ -154,6 +154,16 @@ public final class ErasedKeys {
     return new HashSet<>(unfinished);
   }
 
+  /** Applies a domain's erasures again, because one of its files may be older than they are. */
+  public synchronized void repeat(DomainName domain) {
+    if (unfinished.addAll(
+        Stream.concat(known.logged.all(), known.unlogged.all())
+            .filter(it -> it.domain().equals(domain))
+            .toList())) {
+      generation++;
+    }
+  }
+
   /** Durably records that erasures are complete on this node. One thread at a time. */
   public void markFinished(Set<Erasure> completed) throws IOException {
     if (file.isPresent()) {

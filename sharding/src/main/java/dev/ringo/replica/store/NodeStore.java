@@ -86,9 +86,14 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
       ActorSystem<?> system, String persistenceId, boolean isTable) {
     return isTable
         ? FileJournal.acceptLoss(system, persistenceId)
-        : deleteIndex(system, persistenceId)
-            .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE))
+        : deleteDerivedFiles(system, persistenceId)
             .thenCompose(done -> FileJournal.acceptLoss(system, persistenceId));
+  }
+
+  /** Deletes the index and the snapshots of a domain's replica on disk. */
+  public CompletionStage<Void> deleteDerivedFiles(ActorSystem<?> system, String persistenceId) {
+    return deleteIndex(system, persistenceId)
+        .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE));
   }
 
   /** Deletes what is left of a replica without events. */
@@ -100,8 +105,7 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
         : CompletableFuture.completedFuture(null);
   }
 
-  /** Deletes the index files of a replica on disk. */
-  public CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
+  private CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
     return CompletableFuture.runAsync(
         () -> {
           try (EntryFile data = EntryFile.of(system, persistenceId)) {
