@@ -46,6 +46,15 @@ public record ManifestAttributes(Attributes attributes) {
     return HexFormat.fromHexDigits(attributes.get(CRC).orElseThrow());
   }
 
+  /** Returns the origins of the upload's parts that are known not to be in the object. */
+  public List<EntryId> unused() {
+    return attributes.get(UNUSED).stream()
+        .flatMap(ids -> Stream.of(ids.split(" ")))
+        .filter(id -> id.matches("[0-9A-F]{1,16}"))
+        .map(id -> new EntryId(HexFormat.fromHexDigitsToLong(id)))
+        .toList();
+  }
+
   /** Whether a part of the upload is known not to be in the object. */
   boolean excludes(EntryId part) {
     return attributes

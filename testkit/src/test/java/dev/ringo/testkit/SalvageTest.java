@@ -54,6 +54,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -474,6 +475,31 @@ final class SalvageTest {
         }
       }
     }
+  }
+
+  @Test
+  void aReplacedAndCompactedPartIsNoConflict() throws IOException {
+    start(1, "ringo.compaction.delay=2s", "ringo.compaction.seal-garbage=250000");
+    MultipartUploads uploads = store().uploads(bucket());
+    Upload upload = await(uploads.index().require("key", await(uploads.create("key", TYPED))));
+    await(uploads.putPart(upload, 1, Content.of(LARGE.getBytes(UTF_8)), Attributes.NONE));
+    String etag =
+        await(uploads.putPart(upload, 1, Content.of("2".getBytes(UTF_8)), Attributes.NONE));
+    Path copy = stopAndCopy(0, "copy");
+    cluster.restart(0);
+    await(
+        store()
+            .uploads(bucket())
+            .complete(
+                "key",
+                upload.id(),
+                new TreeMap<>(Map.of(1, etag)),
+                (it, parts) -> it.attributes(),
+                WriteOptions.DEFAULT));
+    awaitCompaction();
+
+    assertThat(salvage(copy)).isZero();
+    assertThat(entries("bucket")).containsExactly("key=2");
   }
 
   private static void deleteAPartition(Path node) throws IOException {

@@ -2,13 +2,15 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ManifestAttributes;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.Upload;
 import java.io.IOException;
 
 /**
  * The multipart uploads of a log that were aborted, or whose objects are gone. Compaction may have
- * removed any of their parts. Kept on disk; not thread-safe.
+ * removed any of their parts, and the unused parts of the other completed uploads. Kept on disk;
+ * not thread-safe.
  */
 final class EndedUploads {
   private enum Field {
@@ -16,6 +18,10 @@ final class EndedUploads {
     UPLOAD_ENDED,
     /** By upload: the number of its manifests, and of the changes to their locks. */
     REFERENCES,
+    /** By upload: the number of its manifests. */
+    MANIFESTS,
+    /** By part: the number of manifests that do not use it. */
+    EXCLUSIONS,
     /** By upload: the number of its removed manifests. */
     RELEASES,
     /** By manifest. */
@@ -47,6 +53,12 @@ final class EndedUploads {
     if (upload != 0 && entry.kind() == EntryKind.MANIFEST) {
       facts.put(Field.UPLOAD_ENDED, key, upload, 1);
       facts.increment(Field.REFERENCES, key, upload);
+      facts.increment(Field.MANIFESTS, key, upload);
+      if (isFinal) {
+        for (EntryId part : new ManifestAttributes(entry.attributes()).unused()) {
+          facts.increment(Field.EXCLUSIONS, key, part.value());
+        }
+      }
       facts.put(Field.UPLOAD_OF, key, entry.origin().value(), upload);
       if (entry.attributes().isNullVersion()) {
         facts.put(Field.NULL_MANIFEST, key, 0, entry.origin().value());
@@ -68,9 +80,13 @@ final class EndedUploads {
     return Upload.idOf(entry).map(EntryId::value).orElse(0L);
   }
 
-  /** Whether an entry belongs to one of these uploads. */
+  /** Whether an entry belongs to one of these uploads, or is an unused part. */
   boolean contains(byte[] key, ObjectEntry entry) throws IOException {
     long upload = uploadOf(entry);
+    long exclusions = facts.get(Field.EXCLUSIONS, key, entry.origin().value());
+    if (exclusions > 0 && exclusions == facts.get(Field.MANIFESTS, key, upload)) {
+      return true;
+    }
     return facts.get(Field.UPLOAD_ENDED, key, upload) != 0
         && facts.get(Field.REFERENCES, key, upload) == facts.get(Field.RELEASES, key, upload);
   }
