@@ -12,6 +12,7 @@ public final class EntryHead {
   private static final int MAX_VALUE_BYTES = 4096;
 
   private static final int SHA256_BYTES = 32;
+  private static final int MD5_BYTES = 16;
 
   private EntryHead() {}
 
@@ -57,10 +58,9 @@ public final class EntryHead {
             .array());
   }
 
+  /** The {@link Hole} of a small value has no digests, and reports zeros. */
   private static byte[] digests(EntryScan head) {
-    return head.digestFrame()
-        .orElseThrow(() -> new DamagedEntryException(0, "the value has no digests"))
-        .value();
+    return head.digestFrame().map(Frame::value).orElseGet(() -> new byte[SHA256_BYTES + MD5_BYTES]);
   }
 
   /** Returns the SHA-256 of a value, whether it is present, omitted or a blob. */

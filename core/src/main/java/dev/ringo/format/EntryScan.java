@@ -74,9 +74,53 @@ public final class EntryScan {
 
   /** Fails if one of the entry's CRCs is wrong. */
   public void verify() {
-    for (int at = start; at < end; ) {
+    verifyUpTo(end);
+  }
+
+  private void verifyUpTo(int limit) {
+    for (int at = start; at < limit; ) {
       at += Frame.at(bytes, at).verify().length();
     }
+  }
+
+  /** Like {@link #verify}, but accepts any value of an entry with the flag {@link Frame#HOLE}. */
+  public void verifyUnlessHole() {
+    if (frame.has(Frame.HOLE)) {
+      verifyHead();
+    } else {
+      verify();
+    }
+  }
+
+  private void verifyHead() {
+    verifyUpTo(end - frame.length());
+    if (!frame.hasIntactKey() || !Hole.isPossibleIn(frame)) {
+      throw new DamagedEntryException(start, "more than an inline value is damaged");
+    }
+  }
+
+  /**
+   * Returns the entry for another replica, marked if it is a {@link Hole}. Fails at other damage.
+   */
+  public byte[] toByteArrayOrHole() {
+    if (frame.isIntact()) {
+      return toByteArray();
+    }
+    verifyHead();
+    byte[] hole = Arrays.copyOfRange(bytes, start, end);
+    new Frame(hole, hole.length - frame.length()).toggle(Frame.HOLE);
+    return hole;
+  }
+
+  /** Returns this entry or, if it is a {@link Hole}, its {@link EntryHead} without the value. */
+  public EntryScan withoutDamagedValue() {
+    if (frame.isIntact()) {
+      return this;
+    }
+    verifyHead();
+    EntryScan head = EntryHead.of(bytes, start, end - frame.length());
+    head.next();
+    return head;
   }
 
   /** Returns a hash of key, value and metadata, whether the value is inline or a blob. */

@@ -79,6 +79,12 @@ public final class Frame {
   /** Only in an {@link EntryHead}: the frame has the length of the value instead of the value. */
   public static final int OMITTED = 524288;
 
+  /** Only in transit: the entry is a {@link Hole}, so its value is not verified. */
+  public static final int HOLE = 1048576;
+
+  /** A frame of the file that has a second copy of a data file's headers and keys. */
+  public static final int HEADS = 2097152;
+
   /** The size of a frame in bytes, excluding its key and value. */
   public static final int OVERHEAD = 40;
 
@@ -203,8 +209,18 @@ public final class Frame {
     return word(0) == MAGIC_HEAD && hasValidHeaderCrc();
   }
 
+  public boolean hasIntactKey() {
+    return crc(bytes, offset + BODY_OFFSET, keyLength()) == keyCrc();
+  }
+
+  /** Sets or clears a flag in the underlying bytes. */
+  void toggle(int flag) {
+    INT.set(bytes, offset + HEADER_OFFSET + 8, flags() ^ flag);
+    INT.set(bytes, offset + 4, crc(bytes, offset + HEADER_OFFSET, HEADER_BYTES));
+  }
+
   public boolean isIntact() {
-    return crc(bytes, offset + BODY_OFFSET, keyLength()) == keyCrc()
+    return hasIntactKey()
         && crc(bytes, offset + BODY_OFFSET + keyLength(), valueLength()) == valueCrc();
   }
 

@@ -37,7 +37,12 @@ public final class Placeholder {
    * root.
    */
   public static byte[] ofLostEntry() {
-    return encode(new byte[HASH_BYTES], UNKNOWN_LENGTH, COMPACT_BYTES);
+    return ofLostEntry(COMPACT_BYTES);
+  }
+
+  /** Like {@link #ofLostEntry()}, with a length in bytes. */
+  public static byte[] ofLostEntry(int length) {
+    return encode(new byte[HASH_BYTES], UNKNOWN_LENGTH, length);
   }
 
   /** Whether a frame is {@link #ofLostEntry}, with any padding. */
@@ -77,7 +82,9 @@ public final class Placeholder {
   public static byte[] hash(byte[] bytes, int start, int end) {
     int length = Math.min(HASH_BYTES, Long.BYTES + end - start - Frame.OVERHEAD);
     Frame first = Frame.at(bytes, start);
-    if (first.has(Frame.ERASED)) {
+    if (isOfLostEntry(first)) {
+      return new byte[HASH_BYTES];
+    } else if (first.has(Frame.ERASED)) {
       return ByteBuffer.allocate(length)
           .putLong(first.id().value())
           .put(first.value(), 0, length - Long.BYTES)

@@ -54,11 +54,11 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     return new Batch(at.epoch(), at.index(), span, kind, frame);
   }
 
-  /** Whether all frames match their checksums, as those of erased and compacted entries do too. */
+  /** Whether all frames match their checksums, except for the values of holes. */
   boolean isIntact() {
     try {
       for (EntryScan scan = new EntryScan(bytes, 0); scan.next(); ) {
-        scan.verify();
+        scan.verifyUnlessHole();
       }
       return true;
     } catch (DamagedEntryException e) {

@@ -40,6 +40,7 @@ final class DataFile {
   private final String persistenceId;
   private final boolean mayTruncate;
   private final HighWaterMarks marks;
+  private final HeadsFile heads;
 
   /** Held during an fsync, so that the file is not closed meanwhile. */
   private final Object syncLock = new Object();
@@ -62,6 +63,7 @@ final class DataFile {
   private long validEnd;
 
   private volatile boolean hasDamagedEnds;
+  private volatile boolean wasRestored;
   private volatile long end;
   private volatile long highest;
   private volatile long deletedTo;
@@ -78,6 +80,7 @@ final class DataFile {
     this.directory = root.resolve(DirectoryName.of(persistenceId));
     this.persistenceId = persistenceId;
     this.mayTruncate = mayTruncate;
+    this.heads = new HeadsFile(path());
   }
 
   String directoryName() {
@@ -138,6 +141,7 @@ final class DataFile {
       return;
     }
     long freshId = HighWaterMark.successorOf(marks.of(directoryName()).orElseThrow().id());
+    heads.delete(() -> {});
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.WRITE)) {
       file.truncate(validEnd);
       file.force(true);
@@ -174,12 +178,20 @@ final class DataFile {
         recover(file);
       }
       Erasure.complete(path(), id);
+      if (!hasDamagedEnds && !isBelowMark(end)) {
+        // Other events will take the place of those that a power failure has lost.
+        heads.change(it -> it.file() != id || it.to() > end, () -> {});
+      }
     }
     recovered = true;
   }
 
   private void recover(FileChannel file) throws IOException {
     boolean isDamaged = scan(file);
+    if ((isDamaged || isBelowMark(end)) && heads.restore(id, writtenEnd())) {
+      wasRestored = true;
+      isDamaged = scan(file);
+    }
     if ((isDamaged || id == 0) && correct(file, id == 0 ? 0 : recoveryOffset(), file.size())) {
       isDamaged = scan(file);
     }
@@ -205,6 +217,37 @@ final class DataFile {
     }
   }
 
+  /** Returns the offset up to which wrong or missing bytes are damage, and not a torn write. */
+  private long writtenEnd() {
+    long mark =
+        marks.of(directoryName()).filter(it -> it.id() == id).map(HighWaterMark::end).orElse(0L);
+    return mayTruncate ? mark : Math.max(mark, end);
+  }
+
+  /** Whether recovery has restored heads, so that the file may have holes. */
+  boolean wasRestored() {
+    return wasRestored;
+  }
+
+  /** See {@link HeadsFile#restore}. */
+  boolean restoreHeads() throws IOException {
+    recover();
+    RecoveryPoint now = currentEnd();
+    return exists() && heads.restore(now.id(), now.offset());
+  }
+
+  /** See {@link HeadsFile#complete}. */
+  boolean completeHeads() throws IOException {
+    recover();
+    RecoveryPoint now = currentEnd();
+    return exists() && heads.complete(now.id(), now.offset());
+  }
+
+  /** Reads the events between two offsets, also past unreadable sectors. */
+  EventReader events(FileChannel file, long from, long to) {
+    return new EventReader(file, from, to, heads.fallbackFor(file));
+  }
+
   /** Corrects single-byte errors; returns whether there were any. */
   private boolean correct(FileChannel file, long from, long to) throws IOException {
     int corrected = FileCheck.correct(file, from, to);
@@ -216,14 +259,14 @@ final class DataFile {
 
   /** Reads the file; returns whether it is damaged or ends with an unfinished event. */
   private boolean scan(FileChannel file) throws IOException {
-    id = EventReader.idOf(file);
+    id = heads.restoreId(file);
     recoveryPoint = RecoveryPoint.read(directory, id, file.size());
     validEnd = recoveryOffset();
     long seen = recoveryPoint.map(RecoveryPoint::highest).orElse(0L);
     highest = seen;
     deletedTo = recoveryPoint.map(RecoveryPoint::deletedTo).orElse(0L);
     boolean isDamaged = false;
-    EventReader events = new EventReader(file, validEnd, file.size());
+    EventReader events = events(file, validEnd, file.size());
     while (events.next()) {
       events.deletion().ifPresent(this::apply);
       seen = events.event().map(Trailer::sequenceNumber).orElse(seen);
@@ -284,7 +327,10 @@ final class DataFile {
     Disk.ensureDirectory(directory);
     InfoFile.write(directory, Map.of("persistenceId", persistenceId));
     long fresh = freshId();
-    Disk.replace(path(), EventReader.firstFrame(fresh));
+    heads.delete(() -> Disk.replace(path(), EventReader.firstFrame(fresh)));
+    // The commit log finds the file by the id in this frame.
+    heads.add(fresh, 0, EventReader.firstFrame(fresh));
+    heads.flush();
     Disk.forceDirectory(directory.toAbsolutePath().getParent());
     id = fresh;
     end = HEADER_BYTES;
@@ -319,6 +365,7 @@ final class DataFile {
       tryTruncate(e);
       throw e;
     }
+    heads.add(id, end, bytes.array());
     end += length;
   }
 
@@ -333,7 +380,13 @@ final class DataFile {
 
   synchronized void overwrite(Patch patch) throws IOException {
     recover();
-    patch.writeTo(path(), id, end);
+    if (patch.hasPlaceholder()) {
+      heads.change(
+          it -> it.overlaps(patch.offset(), patch.offset() + patch.after().length),
+          () -> patch.writeTo(path(), id, end));
+    } else {
+      patch.writeTo(path(), id, end);
+    }
   }
 
   synchronized void erase(long file, List<ErasedRange> ranges) throws IOException {
@@ -341,7 +394,11 @@ final class DataFile {
     if (file != id) {
       throw new IOException(path() + " was replaced while it was read");
     }
-    Erasure.run(path(), id, ranges);
+    heads.change(
+        it ->
+            ranges.stream()
+                .anyMatch(range -> it.overlaps(range.offset(), range.offset() + range.length())),
+        () -> Erasure.run(path(), id, ranges));
   }
 
   /** Returns the current end of the file, which changes with every write. */
@@ -356,7 +413,7 @@ final class DataFile {
       if (!currentEnd().equals(base)) {
         throw new IOException(path() + " has changed since its replacement was staged");
       }
-      Files.move(staged, path(), StandardCopyOption.ATOMIC_MOVE);
+      heads.delete(() -> Files.move(staged, path(), StandardCopyOption.ATOMIC_MOVE));
       id = stagedEnd.id();
       end = stagedEnd.offset();
       highest = stagedEnd.highest();
@@ -380,7 +437,7 @@ final class DataFile {
     close();
     synchronized (this) {
       try {
-        step.run();
+        heads.delete(step);
         marks.remove(directoryName());
       } finally {
         recovered = false;
@@ -421,6 +478,7 @@ final class DataFile {
       }
       try {
         written.force(false);
+        heads.sync();
         synced = upTo.end();
         marks.raise(directoryName(), upTo);
       } catch (IOException e) {
@@ -484,7 +542,13 @@ final class DataFile {
           compaction.copyTo(file, out, HEADER_BYTES, new Deletion(deletedTo, highest));
         });
     long freshEnd = Files.size(fresh);
-    Files.move(fresh, path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    heads.delete(
+        () ->
+            Files.move(
+                fresh,
+                path(),
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING));
     id = freshId;
     end = freshEnd;
     hasDamagedEnds = false;

@@ -121,7 +121,7 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
   /** Returns the id of the file, see {@link EventReader#id}; 0 if there is no file. */
   public long id() {
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
-      return EventReader.idOf(file);
+      return EventReader.idOf(file, new HeadsFile(data).fallbackFor(file));
     } catch (NoSuchFileException e) {
       return 0;
     } catch (IOException e) {
@@ -134,11 +134,24 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
    * on failure.
    */
   public byte[] read(long offset, int length) {
+    return read(offset, length, false);
+  }
+
+  /**
+   * Like {@link #read}, but an unreadable sector costs only its inline values, which read as zeros.
+   */
+  public byte[] readAround(long offset, int length) {
+    return read(offset, length, true);
+  }
+
+  private byte[] read(long offset, int length, boolean usesHeads) {
     try {
       while (true) {
         FileChannel current = channel();
         try {
-          return Disk.read(current, offset, length);
+          return usesHeads
+              ? Disk.read(current, offset, length, new HeadsFile(data).fallbackFor(current))
+              : Disk.read(current, offset, length);
         } catch (ClosedByInterruptException e) {
           throw e;
         } catch (ClosedChannelException e) {

@@ -77,7 +77,8 @@ final class Erasure {
         if (isSuspect(file, intactEnd, frames.start(), filter)
             || (followsValueMetadata
                 && frames.skippedDamage()
-                && isOfErasedEntry(frames, filter))) {
+                && isOfErasedEntry(frames, filter)
+                && frameAt(file, intactEnd, frames.start()).filter(Frame::endsEntry).isEmpty())) {
           suspects.accept(new Suspect(eventEnd, entryEnd, frames.start()));
         }
         followsValueMetadata = frames.frame().has(Frame.VALUE_METADATA);

@@ -145,7 +145,7 @@ public final class FileCheck {
   /** Repairs a file that is not in use; returns the number of repaired frames. */
   static int correct(FileChannel file, long from, long to) throws IOException {
     Part part = part(file, 0, from, to, to - from, true);
-    if (part.failure().isPresent()) {
+    if (part.failure().filter(it -> !Disk.isDeviceError(it)).isPresent()) {
       throw part.failure().get();
     }
     List<Patch> patches = part.patches();

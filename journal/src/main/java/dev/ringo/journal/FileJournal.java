@@ -160,6 +160,28 @@ public final class FileJournal extends AsyncWriteJournal {
   }
 
   /**
+   * Repairs all damage in a replica's file but that of inline values, as far as the file {@code
+   * heads} allows. Reads both files, and blocks.
+   *
+   * @return whether anything was repaired
+   */
+  public static boolean restoreHeads(ClassicActorSystemProvider system, String persistenceId)
+      throws IOException {
+    return JournalFiles.get(system).of(persistenceId).restoreHeads();
+  }
+
+  /** Repairs a replica's file {@code heads}, and returns whether it is complete. Blocks. */
+  public static boolean completeHeads(ClassicActorSystemProvider system, String persistenceId)
+      throws IOException {
+    return JournalFiles.get(system).of(persistenceId).completeHeads();
+  }
+
+  /** Whether recovery has restored parts of a replica's file, so that it may have holes. */
+  public static boolean wasRestored(ClassicActorSystemProvider system, String persistenceId) {
+    return JournalFiles.get(system).inUse(persistenceId).filter(DataFile::wasRestored).isPresent();
+  }
+
+  /**
    * Erases entries in the file of a persistent actor, which may be running, and returns their byte
    * ranges. Reads the whole file.
    *
@@ -174,13 +196,20 @@ public final class FileJournal extends AsyncWriteJournal {
     JournalFiles files = JournalFiles.get(system);
     DataFile data = files.of(persistenceId);
     data.recover();
+
     long id = data.id();
     List<ErasedRange> found =
         data.exists() ? Erasure.find(data.path(), data.end(), filter) : List.of();
+    // The erasure removes the heads around its entries, so no damage may depend on them.
+    if (!found.isEmpty() && data.restoreHeads()) {
+      found.clear();
+      found.addAll(Erasure.find(data.path(), data.end(), filter));
+    }
     if (!found.isEmpty()) {
       first.accept(found);
       // Looked up again, because the file may have been released during the search.
       files.committer().runWithin(ERASE_TIMEOUT, () -> files.of(persistenceId).erase(id, found));
+      files.of(persistenceId).completeHeads();
     }
     return found;
   }
@@ -354,14 +383,17 @@ public final class FileJournal extends AsyncWriteJournal {
     long first = Math.max(from, data.deletedTo() + 1);
     long end = data.end();
     try (FileChannel file = FileChannel.open(data.path(), StandardOpenOption.READ)) {
-      EventReader reader = new EventReader(file, data.offsetBefore(first), end);
+      EventReader reader = data.events(file, data.offsetBefore(first), end);
+      boolean hasTriedHeads = false;
       long last = first - 1;
       for (long replayed = 0; replayed < max && reader.end() < end; ) {
         long offset = reader.end();
         boolean isFound = reader.next();
         boolean isIntact = isFound && reader.state() == State.INTACT;
-        if (!isIntact && data.correct(offset, isFound ? reader.end() : end)) {
-          reader = new EventReader(file, offset, end);
+        boolean isRestored = !isIntact && !hasTriedHeads && data.restoreHeads();
+        hasTriedHeads |= !isIntact;
+        if (!isIntact && (data.correct(offset, isFound ? reader.end() : end) || isRestored)) {
+          reader = data.events(file, offset, end);
           isFound = reader.next();
         }
         if (!isFound) {
@@ -406,6 +438,7 @@ public final class FileJournal extends AsyncWriteJournal {
             // Without the id in the first frame, the commit log cannot add the events that it has.
             throw lost(data, data.id() == 0 ? DataFile.HEADER_BYTES : data.end());
           }
+          data.completeHeads();
           return data.highest();
         });
   }

@@ -46,6 +46,19 @@ public record Patch(long file, long offset, byte[] before, byte[] after) {
     }
   }
 
+  /** Whether the patch may erase an entry, instead of writing it again. */
+  boolean hasPlaceholder() {
+    if (!areIntact(after)) {
+      return false;
+    }
+    for (int at = 0; at < after.length; at += Frame.at(after, at).length()) {
+      if (Frame.at(after, at).has(Frame.ERASED)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static void check(boolean condition, String message) throws IOException {
     if (!condition) {
       throw new IOException(message);

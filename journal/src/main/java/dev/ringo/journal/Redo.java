@@ -309,7 +309,7 @@ final class Redo implements AutoCloseable {
       return known;
     }
     FileChannel channel = open(file);
-    long id = EventReader.idOf(channel);
+    long id = new HeadsFile(file).restoreId(channel);
     if (id == 0
         && FileCheck.correct(channel, 0, Math.min(channel.size(), DataFile.HEADER_BYTES)) > 0) {
       id = EventReader.idOf(channel);

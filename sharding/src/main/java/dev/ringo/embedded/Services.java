@@ -23,7 +23,7 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.maintenance.compaction.Compactor;
-import dev.ringo.maintenance.compaction.ReplicaRewrite;
+import dev.ringo.maintenance.compaction.DamageRewriter;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.maintenance.proof.ClosedRoots;
@@ -215,11 +215,7 @@ public final class Services implements Extension {
   private void startMaintenance(ActorRef<ReplicaHost.Command> host, ClusterStatus status) {
     ActorSystem<?> system = member.system();
     ReplicaActors actors = new ReplicaActors(member, local, host);
-    RepairService.start(
-        member,
-        local,
-        host,
-        (replica, others, isLost) -> ReplicaRewrite.repair(actors, replica, others, isLost));
+    RepairService.start(member, local, host, new DamageRewriter(actors, scans));
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(member, local);
     Eraser.start(member, local, host);

@@ -57,7 +57,7 @@ public record PutReply(
       case BUSY -> PutStatus.BUSY;
       case NO_REPLICA -> PutStatus.NO_REPLICA;
       case NO_SUCH_DOMAIN -> PutStatus.NO_SUCH_DOMAIN;
-      case UNAVAILABLE, OK, DAMAGED, UNSORTED -> PutStatus.UNAVAILABLE;
+      case UNAVAILABLE, OK, DAMAGED, LOST, UNSORTED -> PutStatus.UNAVAILABLE;
     };
   }
 }

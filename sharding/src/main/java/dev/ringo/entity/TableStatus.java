@@ -38,7 +38,7 @@ public enum TableStatus {
       case BUSY -> BUSY;
       case NO_REPLICA -> NO_REPLICA;
       case NO_SUCH_DOMAIN -> NO_SUCH_TABLE;
-      case UNAVAILABLE, OK, DAMAGED, UNSORTED -> UNAVAILABLE;
+      case UNAVAILABLE, OK, DAMAGED, LOST, UNSORTED -> UNAVAILABLE;
     };
   }
 }

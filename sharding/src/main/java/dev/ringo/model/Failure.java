@@ -24,11 +24,11 @@ public record Failure(Reason reason, String message) {
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 
-  /** A search has met a damaged entry, and no replica has answered it in time. */
+  /** A read depends on an entry or a blob that no reachable replica can provide. */
   public static final Failure KEY_DAMAGED =
       new Failure(
-          Reason.TIMEOUT,
-          "timed out waiting for the repair of a damaged entry that may belong to the key");
+          Reason.DAMAGED,
+          "no reachable replica has the data intact. 'ringo status' names the damaged objects: put them again or delete them. If it names none, see 'ringo scrub --discard'");
 
   public static final Failure NAME_LOOKUP_TIMEOUT =
       new Failure(Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
@@ -104,7 +104,7 @@ public record Failure(Reason reason, String message) {
      * missing nodes.
      */
     UNAVAILABLE,
-    /** No reachable replica can read the next entry of a scan; later entries can be read. */
+    /** No reachable replica can read an entry that the answer depends on. Others can be read. */
     DAMAGED,
     /** Entries at a scan's position expired before it read them. Retrying does not help. */
     EXPIRED,

@@ -30,9 +30,9 @@ public record Advice(String works, String todo, String command, String page) {
 
   static final Advice SCRUB =
       new Advice(
-          ALL,
-          "Run a scrub, which compares the replicas and repairs damage from an intact one.",
-          "./ringo scrub",
+          "Values that are damaged in all replicas cannot be read. Everything else works.",
+          "Damage is repaired if any replica is intact. Put the objects that this command names again, or delete them. If damage stays without a name, see 'ringo scrub --discard'.",
+          "./ringo scrub --status",
           "run/damaged-data");
 
   static final Advice RENEW =

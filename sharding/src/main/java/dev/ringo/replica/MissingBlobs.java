@@ -3,10 +3,12 @@ package dev.ringo.replica;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The blobs that a replica is missing. An append waits until the node has pulled the blobs of its
- * entries. Not thread-safe.
+ * entries. Only a committed entry whose blob is damaged in all reachable in-sync replicas is
+ * accepted without it. Not thread-safe.
  */
 public final class MissingBlobs {
 
@@ -38,12 +41,23 @@ public final class MissingBlobs {
   private static final Duration MIN_BACKOFF = RETRY_INTERVAL;
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
+
   private final ChunkId chunk;
+  private final NodeRpc rpc;
   private final Optional<LocalBlobs> blobs;
   private final ActorRef<BlobHost.Pulled> onPulled;
 
   /** The names of the blobs being pulled, with the times of the requests. */
   private final Map<String, Long> pulling = new HashMap<>();
+
+  /** The missing blobs of committed entries, by name. */
+  private final Map<String, BlobRef> committed = new HashMap<>();
+
+  /**
+   * The blobs whose entries are accepted without them. The scrubber keeps trying to repair them.
+   */
+  private final Set<String> unfound = new HashSet<>();
 
   /** The missing blobs that the throttle has admitted. */
   private final Set<String> admitted = new HashSet<>();
@@ -59,7 +73,9 @@ public final class MissingBlobs {
   /**
    * @param blobs empty on a node without a disk, which accepts no entries with blobs
    */
-  MissingBlobs(ChunkId chunk, Optional<LocalBlobs> blobs, ActorRef<BlobHost.Pulled> onPulled) {
+  MissingBlobs(
+      ChunkId chunk, Optional<LocalBlobs> blobs, NodeRpc rpc, ActorRef<BlobHost.Pulled> onPulled) {
+    this.rpc = rpc;
     this.chunk = chunk;
     this.blobs = blobs;
     this.onPulled = onPulled;
@@ -69,8 +85,11 @@ public final class MissingBlobs {
    * Whether an append is missing blobs. Requests them; {@link #pulled} returns the append later.
    */
   boolean areMissingFor(Replica.Append append, Event event, Supplier<Optional<ChunkState>> state) {
-    List<BlobRef> missing = missingIn(event);
+    List<BlobRef> missing = missingIn(event, append.append().committed());
     if (missing.isEmpty()) {
+      if (!committed.isEmpty()) {
+        blobs.orElseThrow().files().onRepairFailed(chunk);
+      }
       waiting = null;
       return false;
     }
@@ -130,13 +149,21 @@ public final class MissingBlobs {
     return backoff != null && System.nanoTime() - fullSince < backoff.toNanos();
   }
 
-  private List<BlobRef> missingIn(Event event) {
+  private List<BlobRef> missingIn(Event event, long commitIndex) {
+    committed.clear();
     List<BlobRef> missing = new ArrayList<>();
     if (event instanceof Appended appended) {
       for (Batch batch : appended.batches()) {
         EntryScan scan = new EntryScan(batch.bytes(), 0);
-        while (missing.size() < BlobHost.PULLS_PER_REPLICA && scan.next()) {
-          scan.blobRef().filter(value -> !isLocal(value)).ifPresent(missing::add);
+        for (long index = batch.first();
+            missing.size() < BlobHost.PULLS_PER_REPLICA && scan.next();
+            index++) {
+          Optional<BlobRef> blob = scan.blobRef().filter(value -> !isLocal(value));
+          if (blob.isPresent() && index <= commitIndex) {
+            committed.put(blob.get().name(), blob.get());
+            blob = blob.filter(value -> !unfound.contains(value.name()));
+          }
+          blob.ifPresent(missing::add);
         }
       }
     }
@@ -153,8 +180,14 @@ public final class MissingBlobs {
   }
 
   /** Records the end of a pull. Returns the waiting append if it has all its blobs now. */
-  Optional<Replica.Append> pulled(BlobHost.Pulled pulled) {
+  Optional<Replica.Append> pulled(BlobHost.Pulled pulled, Supplier<Optional<ChunkState>> state) {
     pulling.remove(pulled.name());
+    if (pulled.outcome() == BlobHost.Outcome.UNFOUND) {
+      unfound.add(pulled.name());
+    } else if (pulled.outcome() == BlobHost.Outcome.NOT_FOUND
+        && committed.containsKey(pulled.name())) {
+      state.get().ifPresent(it -> checkInSync(it, pulled));
+    }
     if (pulled.outcome() == BlobHost.Outcome.NO_SPACE && !isDiskFull()) {
       fullSince = System.nanoTime();
       backoff = backoff == null ? MIN_BACKOFF : nextBackoff(backoff);
@@ -171,5 +204,34 @@ public final class MissingBlobs {
     Optional<Replica.Append> ready = Optional.of(waiting);
     waiting = null;
     return ready;
+  }
+
+  /** A failed pull proves nothing: its source may be restarting, or may have compacted the blob. */
+  private void checkInSync(ChunkState state, BlobHost.Pulled failed) {
+    BlobRef blob = committed.get(failed.name());
+    state.inSync().stream()
+        .map(ReplicaId::node)
+        .filter(node -> !node.equals(failed.node()) && rpc.actorOn(node, BlobHost.NAME).isPresent())
+        .map(
+            node ->
+                rpc.<BlobHost.Command, BlobHost.Checked>ask(
+                        node,
+                        BlobHost.NAME,
+                        replyTo -> new BlobHost.Check(chunk, blob, replyTo),
+                        CHECK_TIMEOUT)
+                    .thenApply(
+                        reply ->
+                            reply.filter(it -> it.state() == BlobHost.State.DAMAGED).isPresent()))
+        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+        .ifPresent(
+            all ->
+                all.thenAccept(
+                    isUnfound -> {
+                      if (isUnfound) {
+                        onPulled.tell(
+                            new BlobHost.Pulled(
+                                failed.node(), chunk, failed.name(), BlobHost.Outcome.UNFOUND));
+                      }
+                    }));
   }
 }

@@ -232,7 +232,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     this.receiver = new ChunkReceiver(context, node, chunk);
     this.missingBlobs =
         new MissingBlobs(
-            chunk, node.blobs(), context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
+            chunk,
+            node.blobs(),
+            node.member().rpc(),
+            context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
   }
 
   private SealedIndexStore createIndexStore() {
@@ -458,7 +461,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Effect<PersistedEvent, ReplicaState> onBlobPulled(
       ReplicaState state, BlobPulled message) {
     return missingBlobs
-        .pulled(message.pulled())
+        .pulled(message.pulled(), () -> node.metadata().find(chunk))
         .map(append -> onAppend(state, append))
         .orElseGet(() -> Effect().none());
   }
@@ -561,6 +564,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     passivated = Optional.empty();
     publish(state);
     receiver.onRecovered();
+    if (index.isPresent() && FileJournal.wasRestored(context.getSystem(), persistenceId().id())) {
+      // The snapshot has kept the replay from finding the holes.
+      node.blobs().ifPresent(it -> it.files().onRepairFailed(chunk));
+    }
     // No append follows if the replica has persisted the final commit index.
     closeIfDue(state);
     buildIndex(state);

@@ -93,7 +93,8 @@ public final class ReplicaState extends StoredReplicaState {
 
   /** Whether to take a snapshot now. A replica takes only one, after its chunk is closed. */
   boolean shouldSnapshot() {
-    boolean isDue = log().isClosed() && !hasSnapshot;
+    // Only a replay finds the holes again.
+    boolean isDue = log().isClosed() && !hasSnapshot && !entries.isDamaged();
     hasSnapshot |= isDue;
     return isDue;
   }

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.Hole;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventCodec;
@@ -151,7 +152,7 @@ public final class TailQuarantine {
           new ReplicaReader.Fetch(
               replica.replica(), replica.info().id(), next++, last, system.ignoreRef());
       for (Batch batch : ReplicaReader.batches(replica, fetch)) {
-        if (batch.kind() == Batch.Kind.DATA) {
+        if (batch.kind() == Batch.Kind.DATA && !Hole.isMarkedIn(batch.bytes())) {
           tail.add(new Batch(batch.epoch(), first, batch.count(), batch.kind(), batch.bytes()));
           first += batch.count();
         }

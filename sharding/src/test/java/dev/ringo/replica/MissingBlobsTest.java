@@ -141,9 +141,10 @@ final class MissingBlobsTest extends ReplicaOnDisk {
 
   @Test
   void onePullRoundIncreasesTheBackoffOnce() {
-    MissingBlobs missing = new MissingBlobs(CHUNK.id(), Optional.empty(), null);
+    MissingBlobs missing = new MissingBlobs(CHUNK.id(), Optional.empty(), null, null);
     for (String name : List.of("a", "b", "c")) {
-      missing.pulled(new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.NO_SPACE));
+      missing.pulled(
+          new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.NO_SPACE), Optional::empty);
     }
     assertThat(missing).hasFieldOrPropertyWithValue("backoff", Duration.ofSeconds(10));
   }
@@ -167,7 +168,7 @@ final class MissingBlobsTest extends ReplicaOnDisk {
     LocalBlobs blobs = new LocalBlobs(files, requests.getRef(), new ReplicationThrottle(1, 1));
     ChunkInfo threeReplicas = new ChunkInfo(CHUNK.domain(), 0, 2, false, false, 1);
 
-    new MissingBlobs(CHUNK.id(), Optional.of(blobs), null)
+    new MissingBlobs(CHUNK.id(), Optional.of(blobs), null, null)
         .areMissingFor(
             new Replica.Append(new Append(EPOCH, LogPosition.ORIGIN, batches, committed), null),
             new ReplicaLog.Appended(0, batches),

@@ -119,6 +119,29 @@ public final class Disk {
     return bytes;
   }
 
+  /** Reads a range of a file again, after a device error. */
+  public interface Fallback {
+    byte[] read(long offset, int length) throws IOException;
+  }
+
+  /** Like {@link #read(FileChannel, long, int)}, with a second way after a device error. */
+  public static byte[] read(FileChannel channel, long offset, int length, Fallback fallback)
+      throws IOException {
+    try {
+      return read(channel, offset, length);
+    } catch (IOException e) {
+      if (!isDeviceError(e)) {
+        throw e;
+      }
+      return fallback.read(offset, length);
+    }
+  }
+
+  /** Returns the fallback that only tries once more. */
+  static Fallback retry(FileChannel channel) {
+    return (offset, length) -> read(channel, offset, length);
+  }
+
   /** Whether a failure is {@code EIO}, which Java reveals only in the message. */
   public static boolean isDeviceError(Throwable failure) {
     return failure instanceof IOException && failure.toString().contains("Input/output error");

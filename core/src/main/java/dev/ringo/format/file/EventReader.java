@@ -42,6 +42,7 @@ public final class EventReader implements AutoCloseable {
   private final FileChannel file;
   private final long to;
   private final FrameReader frames;
+  private final Disk.Fallback fallback;
   private boolean isFirstFrameChecked;
   private long deletedTo;
   private Trailer trailer;
@@ -56,9 +57,15 @@ public final class EventReader implements AutoCloseable {
 
   /** Creates a reader between two offsets. An event or a deletion must begin at the first one. */
   public EventReader(FileChannel file, long from, long to) {
+    this(file, from, to, Disk.retry(file));
+  }
+
+  /** Creates a reader that takes the ranges with unreadable sectors from a fallback. */
+  public EventReader(FileChannel file, long from, long to, Disk.Fallback fallback) {
+    this.fallback = fallback;
     this.file = file;
     this.to = to;
-    frames = new FrameReader(file, from, to);
+    frames = new FrameReader(file, from, to, fallback);
     before = from;
     end = from;
   }
@@ -85,7 +92,12 @@ public final class EventReader implements AutoCloseable {
 
   /** Returns the id in a file's first frame; 0 if that is damaged. */
   public static long idOf(FileChannel file) throws IOException {
-    FrameReader first = new FrameReader(file, 0, Math.min(file.size(), HEADER_BYTES));
+    return idOf(file, Disk.retry(file));
+  }
+
+  /** Like {@link #idOf(FileChannel)}, with a fallback for an unreadable sector. */
+  public static long idOf(FileChannel file, Disk.Fallback fallback) throws IOException {
+    FrameReader first = new FrameReader(file, 0, Math.min(file.size(), HEADER_BYTES), fallback);
     return first.next() && first.frame().has(Frame.FILE)
         ? new FieldReader(first.frame().value()).int64()
         : 0;
@@ -192,7 +204,7 @@ public final class EventReader implements AutoCloseable {
 
   /** Reads a range of the file; returns fewer bytes at the end of the file. */
   public byte[] read(long offset, int bytes) throws IOException {
-    return Disk.read(file, offset, bytes);
+    return Disk.read(file, offset, bytes, fallback);
   }
 
   /** Returns the damage of this event, or of those before it, if there is any. */

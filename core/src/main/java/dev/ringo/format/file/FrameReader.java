@@ -1,6 +1,7 @@
 package dev.ringo.format.file;
 
 import dev.ringo.format.Frame;
+import dev.ringo.format.Hole;
 import dev.ringo.format.codec.FrameDecoder;
 import dev.ringo.format.codec.FrameDecoder.Corrupt;
 import dev.ringo.format.codec.FrameDecoder.Incomplete;
@@ -9,6 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.function.ObjIntConsumer;
 
 /**
  * A reader of the intact frames in a part of a file, which skips damage. A damaged frame with an
@@ -25,6 +27,7 @@ public final class FrameReader {
 
   private final FileChannel channel;
   private final long to;
+  private final Disk.Fallback fallback;
 
   /** Some bytes of the file, from {@code windowOffset} on. */
   private byte[] window;
@@ -39,6 +42,12 @@ public final class FrameReader {
 
   /** Creates a reader of the range from {@code from}, inclusive, to {@code to}, exclusive. */
   public FrameReader(FileChannel channel, long from, long to) {
+    this(channel, from, to, Disk.retry(channel));
+  }
+
+  /** Creates a reader that takes the ranges with unreadable sectors from a fallback. */
+  public FrameReader(FileChannel channel, long from, long to, Disk.Fallback fallback) {
+    this.fallback = fallback;
     this.channel = channel;
     this.to = to;
     end = from;
@@ -68,6 +77,24 @@ public final class FrameReader {
     damaged |= start < to;
     frame = null;
     return false;
+  }
+
+  /**
+   * Passes the next frame, as an array and an index, if it is intact or ends a {@link Hole}.
+   * Otherwise returns false, and does not move.
+   */
+  public boolean nextOrHole(ObjIntConsumer<byte[]> consumer) throws IOException {
+    FrameDecoder.Result result = decodeAt(end);
+    int at = (int) (end - windowOffset);
+    Frame next = new Frame(window, at);
+    boolean isFound =
+        result instanceof Intact
+            || (result instanceof Corrupt && Hole.isPossibleIn(next) && next.hasIntactKey());
+    if (isFound) {
+      consumer.accept(window, at);
+      end += next.length();
+    }
+    return isFound;
   }
 
   /** Decodes a frame, which remains incomplete if it would extend past the end of the range. */
@@ -109,12 +136,25 @@ public final class FrameReader {
     int bytesToRead = (int) Math.min(window.length, to - offset);
     ByteBuffer buffer = ByteBuffer.wrap(window, 0, bytesToRead);
     while (buffer.hasRemaining()) {
-      if (channel.read(buffer, offset + buffer.position()) < 0) {
+      if (read(buffer, offset + buffer.position()) < 0) {
         throw new EOFException("the file ends at byte " + (offset + buffer.position()));
       }
     }
     windowOffset = offset;
     windowLength = bytesToRead;
+  }
+
+  private int read(ByteBuffer buffer, long offset) throws IOException {
+    try {
+      return channel.read(buffer, offset);
+    } catch (IOException e) {
+      if (!Disk.isDeviceError(e)) {
+        throw e;
+      }
+      byte[] bytes = fallback.read(offset, buffer.remaining());
+      buffer.put(bytes);
+      return bytes.length == 0 ? -1 : bytes.length;
+    }
   }
 
   /** Returns the frame, which is valid until the next call of {@link #next}. */

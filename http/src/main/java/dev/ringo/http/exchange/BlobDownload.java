@@ -38,6 +38,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final RingoClient client;
   private final ByteBudget budget;
+  private final FailedDownloads failed;
   private final Value value;
   private final ByteRange range;
   private final int pieceBytes;
@@ -46,6 +47,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     this.pieceBytes = pieceBytes;
     this.client = context.client();
     this.budget = context.budgets().blocks();
+    this.failed = context.failedDownloads();
     this.value = value;
     this.range = range;
   }
@@ -163,6 +165,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
     private void onBlock(Optional<ByteString> block, Throwable failure) {
       if (failure != null) {
+        failed.record(value, offset);
         failStage(failure);
       } else if (block.isEmpty()) {
         failStage(new EOFException("the value ends at byte " + offset));

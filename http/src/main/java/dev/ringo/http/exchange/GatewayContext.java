@@ -23,6 +23,7 @@ public record GatewayContext(
     Proofs proofs,
     HostNames names,
     Budgets budgets,
+    FailedDownloads failedDownloads,
     Timeouts timeouts,
     BodyLimits bodies,
     Duration heartbeatInterval,

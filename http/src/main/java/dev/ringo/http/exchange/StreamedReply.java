@@ -68,7 +68,13 @@ public final class StreamedReply {
       return inMemory(
           type, part, value.metadata().size() + value.length(), context.budgets().replies());
     }
-    return ofLength(type, range.length(), BlobDownload.of(context, value, range));
+    return context
+        .failedDownloads()
+        .probe(
+            ofLength(type, range.length(), BlobDownload.of(context, value, range)),
+            value,
+            range,
+            context);
   }
 
   /** Splits bytes into pieces, so that few are still in buffers when the last piece is taken. */

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
+import dev.ringo.http.exchange.FailedDownloads;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.management.Metrics;
@@ -156,6 +157,7 @@ public final class Gateway {
             services.proofs(),
             names,
             settings.budgets(),
+            new FailedDownloads(),
             settings.timeouts(),
             settings.bodies(),
             settings.heartbeatInterval(),

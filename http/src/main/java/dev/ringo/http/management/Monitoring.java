@@ -100,7 +100,7 @@ public final class Monitoring {
               call, "confirm", () -> new RemovalReplies(client).confirmRecovery(timeout));
       case SCRUB ->
           call.isGet()
-              ? () -> status.scrubs(StatusCodes.OK, timeout)
+              ? () -> status.scrubs(call.caller(), StatusCodes.OK, timeout)
               : requireCommandHeader(call, "scrub", scrub(call, timeout));
       case ACCEPT_LOSS -> requireCommandHeader(call, "accept-loss", acceptLoss(call));
       case FORGET -> {
@@ -233,15 +233,15 @@ public final class Monitoring {
         call.parameters().latin1("discard").flatMap(name -> call.named("domain", name));
     return () ->
         domain.isEmpty()
-            ? scrub(timeout)
+            ? startScrub(call, timeout)
             : client
                 .discardDamage(domain.get(), timeout)
-                .thenCompose(done -> status.scrubs(StatusCodes.ACCEPTED, timeout))
+                .thenCompose(done -> status.scrubs(call.caller(), StatusCodes.ACCEPTED, timeout))
                 .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
-  private CompletionStage<HttpResponse> scrub(Duration timeout) {
+  private CompletionStage<HttpResponse> startScrub(Call call, Duration timeout) {
     client.scrub();
-    return status.scrubs(StatusCodes.ACCEPTED, timeout);
+    return status.scrubs(call.caller(), StatusCodes.ACCEPTED, timeout);
   }
 }

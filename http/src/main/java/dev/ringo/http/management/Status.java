@@ -144,13 +144,14 @@ public record Status(RingoClient client, boolean isInsecure) {
     return number + UNITS.charAt(unit);
   }
 
-  public CompletionStage<HttpResponse> scrubs(StatusCode code, Duration timeout) {
+  public CompletionStage<HttpResponse> scrubs(Caller caller, StatusCode code, Duration timeout) {
     return client
         .scrubStatus(timeout)
-        .thenApply(nodes -> Replies.json(code, nodes.stream().flatMap(Status::scrub).toList()));
+        .thenApply(
+            nodes -> Replies.json(code, nodes.stream().flatMap(it -> scrub(it, caller)).toList()));
   }
 
-  private static Stream<ScrubRow> scrub(NodeReport<Scrubber.Progress> node) {
+  private static Stream<ScrubRow> scrub(NodeReport<Scrubber.Progress> node, Caller caller) {
     return node.report().stream()
         .map(
             progress ->
@@ -161,7 +162,16 @@ public record Status(RingoClient client, boolean isInsecure) {
                     progress.bytes(),
                     progress.disk().damaged(),
                     progress.disk().repaired(),
-                    progress.disk().differing()));
+                    progress.disk().differing(),
+                    progress.unfound().stream()
+                        .filter(it -> caller.mayRead(it.domain()))
+                        .map(
+                            it ->
+                                new ScrubRow.Unfound(
+                                    it.domain().toString(),
+                                    PercentEncoding.encode(it.key()),
+                                    it.version()))
+                        .toList()));
   }
 
   public CompletionStage<HttpResponse> load(LoadSpan span, int spans, Duration timeout) {

@@ -117,7 +117,7 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
     StoreHealth.Report disk = new StoreHealth.Report(Optional.empty(), 0, 0, 2, 1, 0, 0);
-    Scrubber.Progress progress = new Scrubber.Progress(3, scrubs.get(), 4096, disk);
+    Scrubber.Progress progress = new Scrubber.Progress(3, scrubs.get(), 4096, disk, List.of());
     return done(List.of(new NodeReport<>(NODE, Optional.of(progress))));
   }
 

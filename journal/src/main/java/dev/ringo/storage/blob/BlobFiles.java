@@ -418,6 +418,15 @@ public final class BlobFiles {
     return files;
   }
 
+  /** Whether a chunk may have an incomplete blob here. Lists its directory. */
+  public boolean hasIncomplete(ChunkId chunk) {
+    try {
+      return blobsIn(directoryOf(chunk)).stream().anyMatch(file -> file.toString().endsWith(PART));
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
   /** Deletes a blob of a chunk, whose entry is erased. */
   public void delete(ChunkId chunk, String name) {
     try {

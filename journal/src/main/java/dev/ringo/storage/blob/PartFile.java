@@ -100,6 +100,12 @@ public final class PartFile implements AutoCloseable {
     missing.clear(block);
   }
 
+  /** Makes the blocks of a file that stays incomplete durable, and its name. */
+  public void sync() throws IOException {
+    writer.sync();
+    Disk.forceDirectory(part.getParent());
+  }
+
   /** Gives the complete file its final name, and syncs it. */
   public void finish(BlobFiles files) throws IOException {
     channel.truncate(blob.length());

@@ -2,11 +2,13 @@ package dev.ringo.storage.log;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.journal.FileCheck;
+import dev.ringo.replication.ReplicaId;
+import java.util.BitSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -27,10 +29,14 @@ public final class Damage {
     }
   }
 
-  /** Maximum number of tracked entries. The next scrub finds the others again. */
-  private static final int MAX_ENTRIES = 10_000;
+  private final BitSet entries = new BitSet();
 
-  private final NavigableSet<Long> entries = new ConcurrentSkipListSet<>();
+  /** The damaged entries that none of the {@link #sources} can provide. */
+  private final BitSet unfound = new BitSet();
+
+  private Set<ReplicaId> sources = Set.of();
+  private volatile int count;
+  private final AtomicBoolean hasGrown = new AtomicBoolean();
   private final List<Gap> gaps = new CopyOnWriteArrayList<>();
   private volatile long lastRequested;
   private volatile Runnable onFound = () -> {};
@@ -41,19 +47,62 @@ public final class Damage {
   }
 
   public void add(long index) {
-    if (canTrack(index)) {
-      entries.add(index);
+    if (set(index, true)) {
+      hasGrown.set(true);
       onFound.run();
     }
   }
 
-  /** Whether an entry is not yet tracked and the limit has not been reached. */
-  boolean canTrack(long index) {
-    return entries.size() < MAX_ENTRIES && !entries.contains(index);
+  private synchronized boolean set(long index, boolean isDamaged) {
+    if (has(index) == isDamaged) {
+      return false;
+    }
+    entries.set((int) index, isDamaged);
+    unfound.clear((int) index);
+    count += isDamaged ? 1 : -1;
+    return true;
+  }
+
+  /** Whether damage was found since the last call. */
+  public boolean takeGrowth() {
+    return hasGrown.getAndSet(false);
+  }
+
+  /**
+   * Sets the other replicas that a repair can reach, and returns whether one of them is new. Then
+   * no entry is unfound until they have been asked.
+   */
+  public synchronized boolean setSources(Set<ReplicaId> reachable) {
+    boolean hasNew = !hasAsked(reachable);
+    if (hasNew) {
+      unfound.clear();
+    }
+    sources = reachable;
+    return hasNew;
+  }
+
+  /** Whether the unfound entries were searched in all these replicas. */
+  public synchronized boolean hasAsked(Set<ReplicaId> others) {
+    return sources.containsAll(others);
+  }
+
+  /** Records that all sources have replied without the entries of a range. */
+  public synchronized void markUnfound(long first, long last) {
+    unfound.set((int) first, (int) last + 1);
+  }
+
+  public synchronized boolean isUnfound(long index) {
+    return unfound.get((int) index);
+  }
+
+  /** Returns the indexes of the unfound entries. */
+  public synchronized BitSet unfound() {
+    return (BitSet) unfound.clone();
   }
 
   public void add(Gap gap) {
     gaps.add(gap);
+    hasGrown.set(true);
     onFound.run();
   }
 
@@ -70,15 +119,15 @@ public final class Damage {
   }
 
   void markRepaired(long index) {
-    entries.remove(index);
+    set(index, false);
   }
 
-  public boolean has(long index) {
-    return entries.contains(index);
+  public synchronized boolean has(long index) {
+    return entries.get((int) index);
   }
 
   boolean isEmpty() {
-    return entries.isEmpty() && gaps.isEmpty();
+    return count == 0 && gaps.isEmpty();
   }
 
   public boolean hasUnknownKeys() {
@@ -89,21 +138,24 @@ public final class Damage {
     return gaps.stream().anyMatch(gap -> gap.first() <= upTo && gap.last() >= from);
   }
 
-  /** Returns a live view of the damaged entries' indexes, in ascending order. */
-  public Iterable<Long> entries() {
-    return entries;
+  /** Returns the damaged entries' indexes, in ascending order. */
+  public synchronized List<Long> entries() {
+    return entries.stream().asLongStream().boxed().toList();
   }
 
-  public Optional<Long> entryAfter(long index) {
-    return Optional.ofNullable(entries.higher(index));
+  public synchronized Optional<Long> entryAfter(long index) {
+    return Optional.of((long) entries.nextSetBit((int) index + 1)).filter(next -> next >= 0);
   }
 
   /** Whether a part of the file has known damage. {@code offsets} returns an entry's offset. */
   boolean explains(FileCheck.Span span, LongUnaryOperator offsets) {
     LongPredicate isIn = offset -> offset >= span.from() && offset < span.to();
     try {
-      for (long entry : entries) {
-        if (isIn.test(offsets.applyAsLong(entry))) {
+      for (long entry = entryAfter(0).orElse(0L); entry > 0; entry = entryAfter(entry).orElse(0L)) {
+        // The metadata frames of a hole are intact, so the damage begins after its offset.
+        if (offsets.applyAsLong(entry) < span.to()
+            && Math.max(offsets.applyAsLong(entry) + 1, offsets.applyAsLong(entry + 1))
+                > span.from()) {
           return true;
         }
       }
@@ -119,18 +171,18 @@ public final class Damage {
   }
 
   int size() {
-    return entries.size() + gaps.size();
+    return count + gaps.size();
   }
 
   /** Adds the damaged entries that were found in an earlier instance of the same log. */
   void inherit(Damage earlier) {
-    earlier.entries.forEach(this::add);
+    earlier.entries().forEach(this::add);
     lastRequested = earlier.lastRequested;
   }
 
   Damage upTo(long last) {
     Damage shorter = new Damage();
-    shorter.entries.addAll(entries.headSet(last, true));
+    entries().stream().filter(index -> index <= last).forEach(shorter::add);
     gaps.stream().filter(gap -> gap.first() <= last).forEach(shorter.gaps::add);
     return shorter;
   }

@@ -97,7 +97,8 @@ public record FileEntries(EntryFile file) implements EntryStore {
       }
       int bytesToRead = (int) Math.max(readAheadBytes, offset + length - keep);
       try {
-        bytes = file.read(keep, bytesToRead);
+        bytes =
+            readAheadBytes == 0 ? file.readAround(keep, bytesToRead) : file.read(keep, bytesToRead);
       } catch (UncheckedIOException e) {
         if (readAheadBytes == 0) {
           throw new DamagedEntryException(offset, e.getMessage());

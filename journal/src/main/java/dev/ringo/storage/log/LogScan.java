@@ -60,10 +60,18 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return readChecked(slot, () -> locate(slot, true));
   }
 
+  /** Also omits a small value if it is unfound, so that a listing does not fail with it. */
+  private EntryScan usableHeadAt(int slot) {
+    EntryScan head = headAt(slot);
+    return !damage.isEmpty() && damage.isUnfound(slot + 1L)
+        ? readChecked(slot, head::withoutDamagedValue)
+        : head;
+  }
+
   /** See {@link dev.ringo.objects.search.IndexSearch.Index#readHead}. */
   Optional<byte[]> readHead(IndexedEntry indexed) {
     int slot = (int) Positions.indexOf(indexed.position()) - 1;
-    EntryScan entry = headAt(slot);
+    EntryScan entry = usableHeadAt(slot);
     if (entry.frame().has(Frame.ERASED)) {
       return Optional.empty();
     } else if (entry.frame().id().value() != indexed.summary().id()) {
@@ -102,12 +110,12 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       return read.get();
     } catch (DamagedEntryException e) {
       long entry = slot + 1L;
-      if (index.offset(slot) != LOST && damage.canTrack(entry)) {
+      if (index.offset(slot) != LOST && !damage.has(entry)) {
         // A repair will write to the entry's offset, so the index must be correct.
         index.check();
         damage.add(entry);
       }
-      throw e;
+      throw new DamagedEntryException(e, entry);
     }
   }
 
@@ -233,7 +241,8 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       }
       try {
         int slot = (int) next - 1;
-        EntryScan entry = selection.kind() == Selection.Kind.HEADS ? headAt(slot) : entryAt(slot);
+        EntryScan entry =
+            selection.kind() == Selection.Kind.HEADS ? usableHeadAt(slot) : entryAt(slot);
         boolean isSelected =
             !entry.frame().has(Frame.SKIP) && selection.times().contains(entry.frame().id());
         byte[] item = isSelected ? readChecked(slot, entry::forReader) : NOTHING;

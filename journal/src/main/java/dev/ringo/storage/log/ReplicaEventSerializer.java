@@ -1,6 +1,7 @@
 package dev.ringo.storage.log;
 
 import akka.serialization.SerializerWithStringManifest;
+import dev.ringo.format.Hole;
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.format.file.EntrySerializer;
 import dev.ringo.format.file.EventCodec;
@@ -43,7 +44,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
     Event event = ((PersistedEvent) persisted).event();
     List<byte[]> entries =
         event instanceof Appended appended
-            ? appended.batches().stream().map(Batch::bytes).toList()
+            ? appended.batches().stream().map(Batch::bytes).map(Hole::unmarked).toList()
             : List.of();
     return new Parts(entries, EventCodec.rest(event));
   }

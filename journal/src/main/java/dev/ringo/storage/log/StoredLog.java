@@ -232,6 +232,9 @@ public final class StoredLog implements LocalLog {
       return;
     }
     index.add(offset, isIndexed, frame.keyCrc(), frame.id().seconds(), hasIdempotencyKey);
+    if (frame.has(Frame.HOLE)) {
+      damage.add(index.size());
+    }
     long allEntries = entries + 1;
     entries = allEntries;
     long allBytes = entryBytes + entry.storedBytes();
@@ -420,8 +423,12 @@ public final class StoredLog implements LocalLog {
   }
 
   private void checkKeysAreKnown() {
-    if (damage.hasUnknownKeys()) {
-      throw new DamagedEntryException(0, "entries of unknown keys are lost");
+    for (Damage.Gap gap : damage.gaps()) {
+      if (!gap.keysKnown()) {
+        throw new DamagedEntryException(
+            new DamagedEntryException(gap.offset(), "entries of unknown keys are lost"),
+            gap.first());
+      }
     }
   }
 
@@ -472,9 +479,11 @@ public final class StoredLog implements LocalLog {
 
   /** Reads some entries, and updates which of them are known to be damaged. */
   public void check(long from, long upTo) {
+    LogScan scan = scan(from == upTo ? LogScan.ONE_ENTRY : MAX_READ_BYTES);
     for (long next = from; next <= upTo; next++) {
       try {
-        read(next, next, LogScan.ONE_ENTRY);
+        int slot = (int) next - 1;
+        scan.readChecked(slot, scan.entryAt(slot)::toByteArray);
         damage.markRepaired(next);
       } catch (DamagedEntryException e) {
         LOG.debug("entry {}: {}", next, e.getMessage());
@@ -484,7 +493,7 @@ public final class StoredLog implements LocalLog {
 
   /** Whether damage in this part of the file belongs to entries that are known to be damaged. */
   public boolean explains(FileCheck.Span span) {
-    return damage.explains(span, this::offsetOf);
+    return damage.explains(span, entry -> entry > index.size() ? Long.MAX_VALUE : offsetOf(entry));
   }
 
   /** Returns the file offset of an entry of a replica on disk; negative if the entry is lost. */
@@ -495,6 +504,23 @@ public final class StoredLog implements LocalLog {
   /** Returns the entries up to the first damaged one: as many as fit, at least one. */
   public List<Batch> read(long from, long upTo, int maxBytes) {
     return scan(maxBytes).batches(runs, from, upTo, maxBytes);
+  }
+
+  /**
+   * Returns an unfound entry as a marked {@link dev.ringo.format.Hole}; empty if it is no such
+   * entry.
+   */
+  public Optional<Batch> readHole(long entryIndex) {
+    try {
+      LogRuns.Run run = runs.runs().get(runs.at(entryIndex));
+      return damage.isUnfound(entryIndex)
+          ? Optional.of(
+              new Batch(
+                  run.epoch(), entryIndex, 1, run.kind(), entryAt(entryIndex).toByteArrayOrHole()))
+          : Optional.empty();
+    } catch (DamagedEntryException e) {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
@@ -185,8 +186,12 @@ final class BucketCompaction {
   }
 
   private boolean mayRemove() {
-    Instant reached =
-        actors.member().clock().trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
+    return mayRemove(actors.member(), bucket);
+  }
+
+  static boolean mayRemove(MemberServices member, DomainName bucket) {
+    Catalog catalog = member.catalog();
+    Instant reached = member.clock().trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
     return catalog.removalPause().isEmpty()
         && !catalog.isDeleted(bucket)
         && !reached.isBefore(catalog.policy(bucket).lockEnd());

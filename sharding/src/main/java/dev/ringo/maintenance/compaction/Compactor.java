@@ -252,7 +252,7 @@ public final class Compactor {
     }
     // Only a compacted replica can repair a compacted entry.
     local.damaged().stream()
-        .filter(PublishedReplica::isClosed)
+        .filter(it -> it.isClosed() && it.stored().damage().unfound().isEmpty())
         .map(PublishedReplica::info)
         .filter(info -> buckets.containsKey(info.domain()))
         .forEach(info -> propose(member, info.domain(), info.number(), ScanCursor.START));

@@ -51,14 +51,20 @@ final class GarbageSearch {
   }
 
   Garbage run() {
-    BitSet left = new BitSet();
-    left.set(1, Math.toIntExact(replica.seal()));
+    BitSet all = new BitSet();
+    all.set(1, Math.toIntExact(replica.seal()));
+    return run(all);
+  }
+
+  /** Judges only the keys of some committed entries. The replica need not be closed. */
+  Garbage run(BitSet indexes) {
+    BitSet left = (BitSet) indexes.clone();
     List<byte[]> keys = new ArrayList<>();
     for (int index = left.nextSetBit(0); index >= 0; index = left.nextSetBit(index + 1)) {
       Frame frame = replica.stored().headAt(index).frame();
       if (!frame.has(Frame.SKIP)) {
         keys.add(frame.key());
-        replica.stored().indexesOf(frame.key(), replica.seal()).forEach(left::clear);
+        replica.stored().indexesOf(frame.key(), replica.permanentEntries()).forEach(left::clear);
       }
       if (keys.size() == KeyHistories.KEYS_PER_SEARCH) {
         histories.forEach(keys, this::judge);
@@ -71,7 +77,7 @@ final class GarbageSearch {
 
   /** Judges a key's entries in slices of bounded size, each of which reads the history. */
   private void judge(byte[] key, Stream<ObjectEntry> history) {
-    int[] indexes = replica.stored().indexesOf(key, replica.seal()).toArray();
+    int[] indexes = replica.stored().indexesOf(key, replica.permanentEntries()).toArray();
     for (int next = 0; next < indexes.length; ) {
       Stream<ObjectEntry> entries = next == 0 ? history : histories.of(key);
       Map<Integer, ObjectEntry> slice = new HashMap<>();

@@ -16,6 +16,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.request.scan.ScanRequests;
+import dev.ringo.ring.DomainName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +57,7 @@ record GarbageTracker(
     for (int pages = 0;
         scan.isPresent() && pages < MAX_PAGES && changes.size() < MAX_KEYS;
         pages++) {
-      ScanResult.Page page = read(scan.get(), PAGE_SIZE);
+      ScanResult.Page page = read(scans, histories.bucket(), scan.get(), PAGE_SIZE);
       for (ScanResult.Entry stored : page.entries()) {
         ObjectEntry entry = KeyHistories.entryOf(stored.value());
         if (DeadEntries.maySupersede(entry.attributes())) {
@@ -81,15 +82,19 @@ record GarbageTracker(
 
   /** Returns the position after all acknowledged entries. */
   ScanCursor end() {
-    ScanResult.Page page = read(Scan.of(ledger.cursor()), 1);
+    return endOf(scans, histories.bucket(), ledger.cursor());
+  }
+
+  /** Like {@link #end}, given a readable position. */
+  static ScanCursor endOf(ScanRequests scans, DomainName bucket, ScanCursor from) {
+    ScanResult.Page page = read(scans, bucket, Scan.of(from), 1);
     return page.more().flatMap(Scan::end).orElse(page.next());
   }
 
-  private ScanResult.Page read(Scan scan, int max) {
+  private static ScanResult.Page read(ScanRequests scans, DomainName bucket, Scan scan, int max) {
     return (ScanResult.Page)
         FailedResult.orThrow(
-            ReplicaActors.await(
-                scans.unrecordedHeads(histories.bucket(), scan, max, KeyHistories.OPTIONS)));
+            ReplicaActors.await(scans.unrecordedHeads(bucket, scan, max, KeyHistories.OPTIONS)));
   }
 
   private boolean isLocal(long chunk) {

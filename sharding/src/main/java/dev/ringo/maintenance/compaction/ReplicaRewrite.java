@@ -7,8 +7,10 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Hole;
 import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.SpaceUse;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -24,6 +26,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.StoredLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,10 +168,11 @@ public final class ReplicaRewrite {
     try {
       return rewrite.entries().read(from, rewrite.log().log().last(), LocalLog.MAX_READ_BYTES);
     } catch (DamagedEntryException e) {
-      Batch fetched = otherReplicas.apply(from).orElseThrow(() -> e);
+      Batch fetched =
+          otherReplicas.apply(from).or(() -> holeAt(rewrite.entries(), from)).orElseThrow(() -> e);
       EntryScan entry = new EntryScan(fetched.bytes(), 0);
       entry.next();
-      entry.verify();
+      entry.verifyUnlessHole();
       // An entry that was compacted only here must not return without its blob.
       if (entry
           .blobRef()
@@ -182,8 +186,21 @@ public final class ReplicaRewrite {
     }
   }
 
+  /** Fails for a hole in an unreadable sector, whose value may still be on the disk. */
+  private Optional<Batch> holeAt(StoredLog log, long index) {
+    Optional<Batch> hole = log.readHole(index);
+    try (EntryFile data = EntryFile.of(system, chunk.directoryName())) {
+      hole.ifPresent(it -> data.read(log.offsetOf(index), it.bytes().length));
+    }
+    return hole;
+  }
+
   private List<Batch> compact(List<Batch> batches) {
-    return batches.stream().map(it -> it.kind() == Batch.Kind.DATA ? compact(it) : it).toList();
+    // A hole stays even if it is dead, because only an intact copy has the hash for its
+    // placeholder.
+    return batches.stream()
+        .map(it -> it.kind() == Batch.Kind.DATA && !Hole.isMarkedIn(it.bytes()) ? compact(it) : it)
+        .toList();
   }
 
   private Batch compact(Batch batch) {

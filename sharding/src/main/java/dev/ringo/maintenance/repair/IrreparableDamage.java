@@ -32,7 +32,7 @@ record IrreparableDamage(MemberServices member, PublishedReplica replica) {
    */
   Optional<Batch> replacementOf(long index) {
     LogPosition position = replica.log().positionAt(index);
-    if (index >= replica.seal() || !replicas().stream().allMatch(it -> lacks(it, position))) {
+    if (!isIrreparable(index)) {
       return Optional.empty();
     }
     LOG.warn(
@@ -42,6 +42,11 @@ record IrreparableDamage(MemberServices member, PublishedReplica replica) {
         replica.info().number());
     return Optional.of(
         new Batch(position.epoch(), index, 1, Batch.Kind.DATA, Placeholder.ofLostEntry()));
+  }
+
+  boolean isIrreparable(long index) {
+    return index < replica.seal()
+        && replicas().stream().allMatch(it -> lacks(it, replica.log().positionAt(index)));
   }
 
   /**

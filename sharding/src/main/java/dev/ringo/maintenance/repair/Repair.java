@@ -28,6 +28,7 @@ final class Repair {
   private final boolean isGap;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private long next;
+  private boolean isUnfound = true;
 
   private Repair(PublishedReplica replica, Damage.Gap damage, boolean isGap) {
     this.replica = replica;
@@ -61,6 +62,7 @@ final class Repair {
       Batch slice = batch.between(next, Math.min(damage.last(), batch.last()));
       bytes.writeBytes(slice.bytes());
       next = slice.last() + 1;
+      isUnfound &= next <= damage.last();
       isFirst = false;
     }
     boolean isGapComplete = isGap && next > damage.last();
@@ -92,6 +94,15 @@ final class Repair {
         .filter(at -> Trailer.beginsAt(existing, at, damage.offset() + at))
         .findFirst()
         .orElse(max);
+  }
+
+  void onNoReply() {
+    isUnfound = false;
+  }
+
+  /** Whether all replicas that were asked have replied, and none with all the entries. */
+  boolean isUnfound() {
+    return isUnfound;
   }
 
   /** Discards the fetched entries before another replica is tried. */

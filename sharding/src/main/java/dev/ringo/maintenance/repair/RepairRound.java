@@ -67,6 +67,11 @@ final class RepairRound {
     }
   }
 
+  /** Records a failure that others are waiting for, so that it causes no pause within the round. */
+  void becameUnfound() {
+    failures++;
+  }
+
   int failures() {
     return failures;
   }

@@ -22,6 +22,8 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.Damage;
+import dev.ringo.storage.log.StoredLog;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,8 +51,10 @@ import org.slf4j.LoggerFactory;
  *                     '── no replica has them: retry later
  * </pre>
  *
- * <p>An entry of the same epoch at the same index has the same bytes in every replica. Entries
- * whose offsets are unknown are repaired together, as a gap, and then the replica is reloaded.
+ * <p>An entry of the same epoch at the same index has the same bytes in every replica. One that no
+ * reachable replica has is <i>unfound</i>: its reads fail at once, and it is copied as a hole.
+ * Entries whose offsets are unknown are repaired together, as a gap, and then the replica is
+ * reloaded.
  */
 final class Repairer {
 
@@ -100,6 +104,7 @@ final class Repairer {
     Set<ChunkId> due = new TreeSet<>(erasedByRepair);
     local.damaged().forEach(replica -> due.add(replica.info().id()));
     for (ChunkId chunk : due) {
+      damaged(chunk).ifPresent(this::prepare);
       Optional<PublishedReplica> replica = damaged(chunk);
       while (replica.isPresent() && tryRepairNext(replica.get())) {
         replica = damaged(chunk);
@@ -108,6 +113,40 @@ final class Repairer {
         completeErasure(chunk);
       }
     }
+  }
+
+  /** Starts a new round if there is new damage, or a replica that has not been asked yet. */
+  private void prepare(PublishedReplica replica) {
+    Damage damage = replica.stored().damage();
+    boolean hasGrown = damage.takeGrowth();
+    if (hasGrown) {
+      reduceToHoles(replica);
+    }
+    if (damage.setSources(sourcesOf(replica)) || hasGrown) {
+      rounds.remove(replica.info().id());
+    }
+  }
+
+  /** Restores the heads, and finds all other damage, so that no read has to run into it first. */
+  private void reduceToHoles(PublishedReplica replica) {
+    ChunkId chunk = replica.info().id();
+    StoredLog log = replica.stored();
+    try {
+      boolean isRestored = FileJournal.restoreHeads(member.system(), chunk.directoryName());
+      log.check(1, replica.log().last());
+      if (isRestored) {
+        health.repaired();
+      }
+      if (isRestored && !log.damage().gaps().isEmpty()) {
+        host.tell(new ReplicaHost.Reload(chunk));
+      }
+    } catch (IOException e) {
+      LOG.warn("Could not restore the heads of {}: {}", chunk, e.toString());
+    }
+  }
+
+  private Set<ReplicaId> sourcesOf(PublishedReplica replica) {
+    return replica.reachablePeers(member.catalog().states(), view.membership());
   }
 
   /** Removes the leftover keys, counts and blobs of erased entries. */
@@ -155,12 +194,18 @@ final class Repairer {
   }
 
   private void repair(Repair repair, RepairRound round) {
+    // The read error may have been transient.
+    if (!repair.isGap() && isIntact(repair)) {
+      round.repaired(false);
+      return;
+    }
     String id = Replica.persistenceIdOf(repair.replica().info().id()).id();
     long file = repair.replica().dataFileId();
     long erasures = erased.generation();
     // An erasure skips damaged entries, so none may run between the fetch and the write.
+    boolean isFetched = fetch(repair);
     Optional<String> failure =
-        fetch(repair)
+        isFetched
             ? write(repair, id, file, () -> erased.generation() == erasures)
             : Optional.of("no other replica can provide the entries");
     if (failure.isEmpty()) {
@@ -170,7 +215,13 @@ final class Repairer {
       }
       return;
     }
-    round.failed(System.nanoTime());
+    Damage damage = repair.replica().stored().damage();
+    if (!isFetched && repair.isUnfound() && !damage.isUnfound(repair.damage().first())) {
+      damage.markUnfound(repair.damage().first(), repair.damage().last());
+      round.becameUnfound();
+    } else {
+      round.failed(System.nanoTime());
+    }
     if (round.backoff().equals(WARN_AT_BACKOFF) && round.failures() <= MAX_WARNINGS) {
       LOG.warn("{} cannot be repaired yet: {}", repair, failure.get());
     }
@@ -178,9 +229,7 @@ final class Repairer {
 
   /** Fetches the damaged entries from another replica; returns whether one had them. */
   private boolean fetch(Repair repair) {
-    List<ReplicaId> sources =
-        new ArrayList<>(member.catalog().states().replicasOf(repair.replica().info().id()));
-    sources.remove(repair.replica().replica());
+    List<ReplicaId> sources = new ArrayList<>(sourcesOf(repair.replica()));
     Collections.shuffle(sources);
     if (sources.stream().anyMatch(source -> fetch(repair, source))) {
       return true;
@@ -211,6 +260,9 @@ final class Repairer {
       Optional<List<Batch>> batches =
           ReplicaComparison.fetch(rpc, source, chunk.id(), repair.next(), repair.damage().last());
       batches.ifPresent(it -> local.throttle().record(Batch.sizeOf(it), System.nanoTime()));
+      if (batches.isEmpty()) {
+        repair.onNoReply();
+      }
       if (!repair.accept(erased.without(chunk, batches.orElse(List.of())))) {
         return false;
       }

@@ -131,7 +131,7 @@ record ReplicaComparison(
             ReplicaReader.NAME,
             replyTo -> new ReplicaReader.Fetch(replica, chunk, from, upTo, replyTo),
             TIMEOUT)
-        .map(ReplicaReader.Fetched::batches);
+        .map(ReplicaReader.Fetched::intact);
   }
 
   private void compare(ReplicaId other, Batch theirs, long index) {

@@ -26,12 +26,11 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -106,7 +105,7 @@ final class ReplicaScrub {
   /** Blobs that were found and are not yet checked. */
   private final Deque<BlobRef> values = new ArrayDeque<>();
 
-  private final Set<String> blobNames = new HashSet<>();
+  private final Map<String, Long> blobIndexes = new HashMap<>();
 
   private long offset;
   private boolean isFileRead;
@@ -142,9 +141,9 @@ final class ReplicaScrub {
     }
   }
 
-  /** Whether an entry refers to a blob, once the scrub is done. */
-  boolean hasBlob(String name) {
-    return blobNames.contains(name);
+  /** Returns the index of the entry that refers to a blob, once the scrub is done. */
+  Optional<Long> indexOf(String blob) {
+    return Optional.ofNullable(blobIndexes.get(blob));
   }
 
   /** Returns the replica as it is now; empty if it was dropped, is reloading, or the node stops. */
@@ -187,6 +186,10 @@ final class ReplicaScrub {
     isFileRead = part.end();
     if (isFileRead) {
       checkIndex(latest.stored());
+      if (!damaged.isEmpty() && FileJournal.restoreHeads(member.system(), id)) {
+        health.repaired();
+      }
+      FileJournal.completeHeads(member.system(), id);
     }
   }
 
@@ -211,14 +214,18 @@ final class ReplicaScrub {
   }
 
   private void collectBlobs(Batch batch) {
-    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
-      scan.blobRef().ifPresent(values::add);
+    EntryScan scan = new EntryScan(batch.bytes(), 0);
+    for (long index = batch.first(); scan.next(); index++) {
+      if (scan.isBlob()) {
+        values.add(scan.blobRef().orElseThrow());
+        blobIndexes.put(values.getLast().name(), index);
+      }
     }
   }
 
   /** Has the host check a blob and repair it if necessary. Returns the throttling delay. */
   private Duration check(BlobRef value, ActorRef<BlobHost.Command> host) {
-    blobNames.add(value.name());
+
     CompletionStage<BlobHost.Checked> reply =
         AskPattern.ask(
             host,

@@ -4,6 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.file.Disk;
@@ -23,6 +25,7 @@ import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -36,6 +39,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -43,8 +48,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
@@ -68,8 +75,19 @@ public final class Scrubber {
   private static final Duration IDLE_DELAY = Duration.ofSeconds(1);
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
   private static final Duration REWRITE_BACKOFF = Duration.ofMinutes(1);
+  private static final Duration REMOVAL_BACKOFF = Duration.ofSeconds(20);
   private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(30);
   private static final int DISCARD_ATTEMPTS = 3;
+  private static final int MAX_NAMED = 1_000;
+
+  /** Keeps a reply within one message. */
+  private static final int MAX_NAMED_BYTES = 64_000;
+
+  private static final Duration MIN_REVIEW_INTERVAL = Duration.ofSeconds(2);
+
+  /** The pause after a review of the unfound entries, as a multiple of its duration. */
+  private static final int REVIEW_PAUSE = 10;
+
   private static final long MIN_RETRY_SECONDS = 2;
   private static final long MAX_RETRY_SECONDS = 3_600;
   private static final int RECHECK_BATCH_SIZE = 20;
@@ -93,8 +111,10 @@ public final class Scrubber {
    * The progress since the start.
    *
    * @param left number of requested replicas that are not completely read yet
+   * @param unfound the first of the live values that no reachable replica can repair
    */
-  public record Progress(int replicas, int left, long bytes, StoreHealth.Report disk)
+  public record Progress(
+      int replicas, int left, long bytes, StoreHealth.Report disk, List<DamagedValue> unfound)
       implements ControlMessage {}
 
   /** A request for the hashes below a node of the tree over a replica's log up to a position. */
@@ -123,6 +143,14 @@ public final class Scrubber {
         LongFunction<Optional<Batch>> otherReplicas,
         BiPredicate<Long, BlobRef> isLost)
         throws IOException;
+
+    /** Returns those of some committed entries that compaction would remove. Blocks. */
+    BitSet deadAmong(PublishedReplica replica, BitSet indexes);
+
+    /**
+     * Whether no lock, and no scan in progress, needs the dead entries of a closed chunk. Blocks.
+     */
+    boolean mayRemoveDead(ChunkInfo chunk);
   }
 
   private record DamagedBlob(ChunkId chunk, String name) {}
@@ -144,8 +172,14 @@ public final class Scrubber {
   /** Replicas that are scheduled but not published: they are either loading or dropped. */
   private final Set<ChunkId> unloaded;
 
-  /** Values that could not be repaired when they were checked. */
-  private final Set<DamagedBlob> damagedBlobs = ConcurrentHashMap.newKeySet();
+  /**
+   * The blobs that could not be repaired, with the indexes of their entries; 0 during the first
+   * scrub.
+   */
+  private final Map<DamagedBlob, Long> damagedBlobs = new ConcurrentHashMap<>();
+
+  private volatile List<DamagedValue> unfound = List.of();
+  private long nextReviewNanos = System.nanoTime();
 
   /** Since when the repair of a blob has been failing in each replica, in epoch seconds. */
   private final Map<ChunkId, Long> failingSince = new HashMap<>();
@@ -161,6 +195,10 @@ public final class Scrubber {
 
   /** The time of the last check in epoch seconds; 0 to check as soon as possible. */
   private volatile long memoryChecked;
+
+  /** The entries whose removal was tried recently, which costs a copy of their file. */
+  private final Cache<ChunkId, BitSet> triedRemovals =
+      Caffeine.newBuilder().expireAfterWrite(REMOVAL_BACKOFF).build();
 
   private long rewriteFailed;
   private long saved = now();
@@ -214,7 +252,9 @@ public final class Scrubber {
     if (command instanceof GetProgress request) {
       int left = requested.size() + discarding.size() + (isReading ? 1 : 0);
       StoreHealth.Report disk = health.report(local);
-      request.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
+      request
+          .replyTo()
+          .tell(new Progress(published.size(), left, resources.bytes().sum(), disk, unfound));
     } else if (command instanceof GetHashes request) {
       handle(request);
     } else if (command instanceof DiscardDamage request) {
@@ -255,7 +295,7 @@ public final class Scrubber {
     switch (checked.state()) {
       case DAMAGED -> {
         if (damagedBlobs.size() < MAX_DAMAGED) {
-          damagedBlobs.add(value);
+          damagedBlobs.putIfAbsent(value, 0L);
         }
       }
       case REPAIRED -> {
@@ -276,6 +316,7 @@ public final class Scrubber {
     resources.values().orElseThrow().files().takeFailedRepairs().forEach(this::retryLater);
     recheck();
     List.copyOf(discarding).forEach(this::discardDamage);
+    reviewUnfound();
     rewriteDamagedFiles();
     checkMemoryBackedFiles();
     Set<ChunkId> damaged = damagedReplicas();
@@ -364,8 +405,13 @@ public final class Scrubber {
   private void onScrubbed(ChunkId chunk, ReplicaScrub scrub) {
     log.done(chunk, now());
     // Compaction may have removed the entry of a damaged blob.
-    damagedBlobs.removeIf(value -> value.chunk().equals(chunk) && !scrub.hasBlob(value.name()));
-    if (damagedBlobs.stream().noneMatch(value -> value.chunk().equals(chunk))) {
+    damagedBlobs.keySet().stream()
+        .filter(value -> value.chunk().equals(chunk))
+        .forEach(
+            value ->
+                damagedBlobs.computeIfPresent(
+                    value, (same, index) -> scrub.indexOf(value.name()).orElse(null)));
+    if (damagedBlobs.keySet().stream().noneMatch(value -> value.chunk().equals(chunk))) {
       failingSince.remove(chunk);
       retries.remove(chunk);
     }
@@ -399,7 +445,7 @@ public final class Scrubber {
 
   /** Checks earlier damage again, and counts the damage that persists and belongs to no entry. */
   private void recheck() {
-    damagedBlobs.removeIf(value -> !hasReplica(value.chunk()) || isErased(value));
+    damagedBlobs.keySet().removeIf(value -> !hasReplica(value.chunk()) || isErased(value));
     long broken = damagedBlobs.size();
     for (Map.Entry<ChunkId, List<Span>> replica : damagedSpans.entrySet()) {
       List<Span> damaged = replica.getValue();
@@ -439,24 +485,24 @@ public final class Scrubber {
 
   private boolean needsRewrite(PublishedReplica replica) throws IOException {
     ChunkId chunk = replica.info().id();
-    // A rewrite that fails replays the file, which is unreadable if it has lost one of its last
-    // events.
+    // A rewrite that fails replays the file, which is unreadable if it has lost an event and its
+    // heads.
     boolean isLastCopy =
         member.catalog().states().find(chunk).stream()
             .flatMap(state -> state.inSync().stream())
             .filter(it -> member.view().membership().reaches(it.storeId()))
             .allMatch(replica.replica()::equals);
-    if (isLastCopy) {
-      return false;
-    } else if (health.unreadable().contains(chunk)) {
-      return true;
+    if (health.unreadable().contains(chunk)) {
+      return !isLastCopy;
     } else if (replica.stored().isDamaged() || !damagedSpans.containsKey(chunk)) {
       return false;
     }
     FileCheck.Part part =
         FileCheck.recheck(
             member.system(), Replica.persistenceIdOf(chunk).id(), damagedSpans.get(chunk).get(0));
-    return !part.damaged().isEmpty() && part.patches().isEmpty();
+    return !part.damaged().isEmpty()
+        && part.patches().isEmpty()
+        && (!isLastCopy || FileJournal.completeHeads(member.system(), chunk.directoryName()));
   }
 
   private void rewrite(PublishedReplica replica) throws IOException {
@@ -480,6 +526,79 @@ public final class Scrubber {
     damagedSpans.remove(chunk);
     health.repaired();
     LOG.info("Rewrote the damaged file of {}", chunk);
+  }
+
+  /** Names the unfound values that are live, and removes those that are erased or dead. */
+  private void reviewUnfound() {
+    long start = System.nanoTime();
+    if (start - nextReviewNanos < 0) {
+      return;
+    }
+    Map<ChunkId, BitSet> byChunk = new TreeMap<>();
+    local.damaged().forEach(it -> byChunk.put(it.info().id(), it.stored().damage().unfound()));
+    damagedBlobs.forEach(
+        (blob, index) ->
+            byChunk
+                .computeIfAbsent(blob.chunk(), any -> new BitSet())
+                .set(index.intValue(), index > 0));
+    List<DamagedValue> live = new ArrayList<>();
+    List<Runnable> removals = new ArrayList<>();
+    byChunk.forEach(
+        (chunk, indexes) ->
+            local
+                .replicaOf(chunk)
+                .ifPresent(
+                    replica -> {
+                      UnfoundEntries entries =
+                          UnfoundEntries.judge(replica, indexes, local.erased(), rewriter);
+                      live.addAll(entries.live(MAX_NAMED - live.size()));
+                      if (!entries.erased().isEmpty() || !entries.dead().isEmpty()) {
+                        removals.add(() -> removeSuperseded(entries));
+                      }
+                    }));
+    AtomicInteger bytes = new AtomicInteger();
+    unfound =
+        live.stream()
+            .takeWhile(
+                it ->
+                    bytes.addAndGet(it.key().length + it.domain().bytes().length) < MAX_NAMED_BYTES)
+            .toList();
+    long pause =
+        Math.max(MIN_REVIEW_INTERVAL.toNanos(), REVIEW_PAUSE * (System.nanoTime() - start));
+    removals.forEach(Runnable::run);
+    nextReviewNanos = System.nanoTime() + pause;
+  }
+
+  private void removeSuperseded(UnfoundEntries entries) {
+    PublishedReplica replica = entries.replica();
+    ChunkId chunk = replica.info().id();
+    if (!replica.isClosed()) {
+      local.requestSeal(chunk);
+      return;
+    }
+    IrreparableDamage damage = new IrreparableDamage(member, replica);
+    try {
+      BitSet removed = (BitSet) entries.erased().clone();
+      if (!entries.dead().isEmpty() && rewriter.mayRemoveDead(replica.info())) {
+        removed.or(entries.dead());
+      }
+      // The entry of a blob is intact. That of a hole has its hash only in an intact replica.
+      if (!removed.equals(triedRemovals.getIfPresent(chunk))
+          && removed.stream()
+              .anyMatch(it -> !replica.stored().damage().has(it) || damage.isIrreparable(it))) {
+        triedRemovals.put(chunk, removed);
+        rewrite(
+            replica,
+            index ->
+                removed.get((int) index)
+                    ? fetch(replica, index).or(() -> damage.replacementOf(index))
+                    : Optional.empty(),
+            (index, blob) -> removed.get(index.intValue()));
+        requested.add(chunk);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("The superseded holes of {} stay for now: {}", chunk, e.toString());
+    }
   }
 
   private void discardDamage(DomainName domain) {
@@ -520,7 +639,7 @@ public final class Scrubber {
             replica,
             index -> fetch(replica, index).or(() -> damage.replacementOf(index)),
             (index, blob) ->
-                damagedBlobs.contains(new DamagedBlob(chunk, blob.name()))
+                damagedBlobs.containsKey(new DamagedBlob(chunk, blob.name()))
                     && damage.isLost(index, blob));
         health.quarantined();
       } finally {

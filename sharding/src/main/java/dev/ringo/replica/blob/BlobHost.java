@@ -154,7 +154,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     NOT_FOUND,
     /** This node could not write the blob. */
     @CodecTag(2)
-    NO_SPACE
+    NO_SPACE,
+    /** The in-sync replicas lack some blocks too. This node has all others. */
+    @CodecTag(3)
+    UNFOUND
   }
 
   public record Pulled(NodeId node, ChunkId chunk, String name, Outcome outcome)

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,6 +138,8 @@ final class BlobPull {
   private void write(PartFile part) throws IOException {
     Iterator<Integer> missing = part.missing().iterator();
     Deque<Block> inFlight = new ArrayDeque<>();
+    CompletionException unavailable = null;
+    long wastedNanos = 0;
     while (missing.hasNext() || !inFlight.isEmpty()) {
       while (missing.hasNext() && inFlight.size() < WINDOW) {
         int number = missing.next();
@@ -144,11 +147,25 @@ final class BlobPull {
         inFlight.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
       }
       Block next = inFlight.remove();
-      byte[] bytes =
-          next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
-      // Other blobs may have used up the space meanwhile.
-      files.checkSpaceFor(use, bytes.length);
-      part.write(next.number(), bytes);
+      long start = System.nanoTime();
+      try {
+        byte[] bytes =
+            next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
+        // Other blobs may have used up the space meanwhile.
+        files.checkSpaceFor(use, bytes.length);
+        part.write(next.number(), bytes);
+      } catch (CompletionException e) {
+        // The later blocks are worth having, unless a put waits or a node is unresponsive.
+        wastedNanos += System.nanoTime() - start;
+        if (pull.forPut() || wastedNanos > REPLY_TIMEOUT.toNanos()) {
+          throw e;
+        }
+        unavailable = e;
+      }
+    }
+    if (unavailable != null) {
+      part.sync();
+      throw unavailable;
     }
   }
 }

@@ -67,17 +67,31 @@ final class DropCheck {
     isOnDisk = node.store().onDisk();
   }
 
-  /**
-   * Whether a drop needs a check. In a full replica set, the replacement verified every entry when
-   * it copied it.
-   */
-  boolean isNeeded(PublishedReplica replica, Remaining remaining) {
-    return replica.entries().entries() > 0 && mayBeDamagedElsewhere(replica, remaining);
+  /** Whether a drop needs a check. */
+  boolean isNeeded(PublishedReplica replica) {
+    return isOnDisk && replica.entries().entries() > 0;
   }
 
-  /** A replica that is dropped for a lower count has no replacement. */
-  private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
-    return isOnDisk && remaining.holders().size() < metadata.highestReplicaCount(replica.info());
+  /**
+   * In a full replica set, the replacement has verified every entry when it copied it, so only
+   * known holes need a closer look. A replica that is dropped for a lower count has no replacement.
+   */
+  private boolean isReplacedWithoutHoles(PublishedReplica replica, Remaining remaining) {
+    return remaining.holders().size() >= metadata.highestReplicaCount(replica.info())
+        && remaining.holders().stream().allMatch(it -> hasNoHoles(replica.info().id(), it));
+  }
+
+  private boolean hasNoHoles(ChunkId chunk, ReplicaId holder) {
+    return member
+        .rpc()
+        .<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
+            holder.node(),
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
+            FETCH_TIMEOUT)
+        .flatMap(ReplicaHost.FindReplicaReply::found)
+        .filter(it -> it.replica().equals(holder) && !it.isDamaged() && !it.lacksBlobs())
+        .isPresent();
   }
 
   /** There is nothing to lose if an entry is damaged here too. */
@@ -99,7 +113,8 @@ final class DropCheck {
       PublishedReplica replica = published.get(chunk);
       if (replica == null || member.system().whenTerminated().isCompleted()) {
         return;
-      } else if (isIntactElsewhere(replica, remaining)) {
+      } else if (isReplacedWithoutHoles(replica, remaining)
+          || isIntactElsewhere(replica, remaining)) {
         pending.get(chunk).run();
       } else {
         LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
@@ -148,7 +163,7 @@ final class DropCheck {
                   ReplicaReader.NAME,
                   replyTo -> new ReplicaReader.Fetch(holder, chunk, from, upTo, replyTo),
                   FETCH_TIMEOUT);
-      if (reply.isPresent() && !reply.get().batches().isEmpty()) {
+      if (reply.isPresent() && !reply.get().intact().isEmpty()) {
         return reply.get().batches();
       }
     }

@@ -417,7 +417,7 @@ final class LocalReplicas {
             tell(command.chunk(), new Replica.Drop(command.epoch(), log, onDropping));
           }
         };
-    if (command.remaining().filter(others -> dropCheck.isNeeded(replica, others)).isPresent()) {
+    if (command.remaining().isPresent() && dropCheck.isNeeded(replica)) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
       dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
     } else {

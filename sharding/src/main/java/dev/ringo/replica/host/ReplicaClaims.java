@@ -37,7 +37,13 @@ record ReplicaClaims(
             .map(
                 it ->
                     new FindReplicaReply.Found(
-                        it.replica(), it.log(), it.isClosed(), it.entries().damageCount() > 0));
+                        it.replica(),
+                        it.log(),
+                        it.isClosed(),
+                        it.entries().damageCount() > 0,
+                        node.blobs()
+                            .filter(blobs -> blobs.files().hasIncomplete(chunk))
+                            .isPresent()));
     if (found.isPresent() || replicas.state(chunk) == ReplicaLifecycle.ABSENT) {
       request.replyTo().tell(new FindReplicaReply(found));
     } else {

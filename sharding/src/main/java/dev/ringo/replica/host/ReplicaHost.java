@@ -50,8 +50,18 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   public record FindReplicaReply(Optional<Found> found) implements ControlMessage {
 
-    /** A readable replica, and whether it has known damage. */
-    public record Found(ReplicaId replica, EpochRuns log, boolean isClosed, boolean isDamaged) {}
+    /**
+     * A readable replica.
+     *
+     * @param isDamaged whether it has entries that are known to be damaged
+     * @param lacksBlobs whether it may have a blob that is incomplete
+     */
+    public record Found(
+        ReplicaId replica,
+        EpochRuns log,
+        boolean isClosed,
+        boolean isDamaged,
+        boolean lacksBlobs) {}
   }
 
   /** Claims a replica for an owner. Creates it if it is new, but not if it was lost or dropped. */

@@ -67,6 +67,10 @@ final class IndexedReplica implements AutoCloseable {
           EntryScan entry = file.isPresent() ? readFile(indexed.offset(), true) : readMemory(index);
           entry = entry.head();
           entry.next();
+          if (!entry.frame().isIntact()
+              && published().filter(it -> it.stored().damage().isUnfound(index)).isPresent()) {
+            entry = entry.withoutDamagedValue();
+          }
           if (!entry.frame().has(Frame.ERASED)
               && entry.frame().id().value() != indexed.summary().id()) {
             throw new DamagedEntryException(indexed.offset(), "entry " + index + " has another id");

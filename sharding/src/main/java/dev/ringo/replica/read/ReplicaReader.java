@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Hole;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
@@ -143,14 +144,18 @@ public final class ReplicaReader {
     DAMAGED,
     /** The replica's keys are being sorted. */
     @CodecTag(6)
-    UNSORTED
+    UNSORTED,
+    /** An entry is damaged, and no reachable replica can repair it. */
+    @CodecTag(7)
+    LOST
   }
 
   /**
    * The reply to a read.
    *
    * @param frames the entries, each a complete frame, as {@link Selection.Kind} says
-   * @param next the index from which to continue, or 1 after keys; 0 if there are no more
+   * @param next the index from which to continue, or 1 after keys; 0 if there are no more. With
+   *     {@link ReadStatus#DAMAGED}, the damaged entry if it is known
    * @param upTo the last index that was scanned
    * @param chunks minimum number of chunks in the domain. Includes later chunks than this one only
    *     if this one is sealed, and then it has no entries after {@code upTo}
@@ -206,7 +211,12 @@ public final class ReplicaReader {
   }
 
   /** A prefix of the entries that a {@link Fetch} requested. */
-  public record Fetched(long request, List<Batch> batches) implements DataMessage {}
+  public record Fetched(long request, List<Batch> batches) implements DataMessage {
+    /** Returns the entries, unless they are a hole, which always comes alone. */
+    public List<Batch> intact() {
+      return batches.stream().anyMatch(it -> Hole.isMarkedIn(it.bytes())) ? List.of() : batches;
+    }
+  }
 
   /** The threads that may wait for a disk or sort many keys. The others serve connections, too. */
   private static final DispatcherSelector BLOCKING_DISPATCHER =
@@ -326,10 +336,23 @@ public final class ReplicaReader {
   private Behavior<Command> onRead(Read read) {
     ReadReply reply =
         replicaOf(read.chunk(), read.replica())
-            .map(replica -> execute(replica, read, erased))
+            .map(replica -> lostIfUnfound(replica, execute(replica, read, erased)))
             .orElseGet(() -> ReadReply.failed(read.request(), ReadStatus.NO_REPLICA));
     tell(read.replyTo(), reply);
     return Behaviors.same();
+  }
+
+  private ReadReply lostIfUnfound(PublishedReplica replica, ReadReply reply) {
+    boolean isLost =
+        reply.status() == ReadStatus.DAMAGED
+            && reply.next() > 0
+            && replica
+                .stored()
+                .damage()
+                .hasAsked(
+                    replica.reachablePeers(member.catalog().states(), member.view().membership()))
+            && replica.stored().damage().isUnfound(reply.next());
+    return isLost ? ReadReply.failed(reply.request(), ReadStatus.LOST) : reply;
   }
 
   /**
@@ -378,7 +401,7 @@ public final class ReplicaReader {
               ? epochsOf(replica, read.from() - 1, found.next() > 0 ? found.next() - 1 : upTo)
               : EpochRuns.EMPTY);
     } catch (DamagedEntryException e) {
-      return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
+      return new ReadReply(read.request(), ReadStatus.DAMAGED, List.of(), e.index(), 0, 0);
     }
   }
 
@@ -461,7 +484,9 @@ public final class ReplicaReader {
     return Behaviors.same();
   }
 
-  /** Returns the entries for a {@link Fetch}; none if the first one is damaged. */
+  /**
+   * Returns the entries for a {@link Fetch}. If the first one is damaged, returns its hole or none.
+   */
   public static List<Batch> batches(PublishedReplica replica, Fetch fetch) {
     long upTo = Math.min(fetch.upTo(), replica.log().last());
     if (fetch.from() > upTo) {
@@ -477,8 +502,9 @@ public final class ReplicaReader {
     try {
       return replica.stored().read(fetch.from(), upTo, LocalLog.MAX_READ_BYTES);
     } catch (DamagedEntryException e) {
-      replica.stored().damage().markRequested(fetch.from());
-      return List.of();
+      Optional<Batch> hole = replica.stored().readHole(fetch.from());
+      replica.stored().damage().markRequested(hole.isPresent() ? 0 : fetch.from());
+      return hole.stream().toList();
     }
   }
 

@@ -215,8 +215,11 @@ public final class ErasedKeys {
       if (isErased(chunk, scan.frame())) {
         bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
         int length = scan.end() - scan.start();
-        byte[] hash = Placeholder.hash(bytes, scan.start(), scan.end());
-        System.arraycopy(Placeholder.padded(hash, length), 0, bytes, scan.start(), length);
+        byte[] placeholder =
+            scan.frame().has(Frame.HOLE)
+                ? Placeholder.ofLostEntry(length)
+                : Placeholder.padded(Placeholder.hash(bytes, scan.start(), scan.end()), length);
+        System.arraycopy(placeholder, 0, bytes, scan.start(), length);
       }
     }
     return bytes == batch.bytes()

@@ -1,5 +1,6 @@
 package dev.ringo.replica.store;
 
+import dev.ringo.cluster.Membership;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.replication.ChunkInfo;
@@ -13,6 +14,8 @@ import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.log.TableLog;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The published state of a replica, which any thread may read without the replica's mailbox. Only
@@ -143,5 +146,12 @@ public record PublishedReplica(
 
   public TableLog table() {
     return (TableLog) entries;
+  }
+
+  /** Returns the chunk's other replicas that this node can reach. */
+  public Set<ReplicaId> reachablePeers(ChunkStates states, Membership membership) {
+    return states.replicasOf(info.id()).stream()
+        .filter(it -> !it.equals(replica) && membership.reaches(it.storeId()))
+        .collect(Collectors.toSet());
   }
 }

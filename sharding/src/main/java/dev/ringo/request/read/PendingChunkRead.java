@@ -178,6 +178,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       case BUSY -> failed(Failure.busy("domain"));
       case NO_REPLICA -> noReplica();
       case UNAVAILABLE, UNSORTED -> Optional.empty();
+      case LOST -> failed(damage());
       case DAMAGED -> {
         // Another replica may have the entry, and this replica may be repaired in time.
         isDamaged = true;
@@ -245,22 +246,25 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     if (isUnsorted) {
       return new ChunkRead.Failed(UNSORTED);
     }
-    if (isDamaged && read.selection().kind() == Selection.Kind.SEARCHES) {
-      return new ChunkRead.Failed(Failure.KEY_DAMAGED);
-    }
-    if (isDamaged && read.selection().isScan()) {
-      ScanCursor position = new ScanCursor(read.number(), read.from());
-      ScanCursor resumeAt = new ScanCursor(read.number(), read.from() + 1);
-      return new ChunkRead.Failed(
-          new Failure(
-              Reason.DAMAGED,
-              "no reachable replica can read the entry at %s: resume from %s to skip it"
-                  .formatted(position, resumeAt)));
+    if (isDamaged
+        && (read.selection().isScan() || read.selection().kind() == Selection.Kind.SEARCHES)) {
+      return new ChunkRead.Failed(damage());
     }
     return new ChunkRead.Failed(
         isWithoutReplicas || isOffline()
             ? Failure.NO_REPLICA
             : new Failure(
                 Reason.TIMEOUT, "timed out waiting for the owner and the in-sync replicas"));
+  }
+
+  private Failure damage() {
+    return read.selection().isScan()
+        ? new Failure(
+            Reason.DAMAGED,
+            "no reachable replica can read the entry at %s: resume from %s to skip it"
+                .formatted(
+                    new ScanCursor(read.number(), read.from()),
+                    new ScanCursor(read.number(), read.from() + 1)))
+        : Failure.KEY_DAMAGED;
   }
 }

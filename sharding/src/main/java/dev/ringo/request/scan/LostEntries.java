@@ -59,6 +59,11 @@ public record LostEntries(NodeRpc rpc, KnownChunks chunks, ChunkStates states) {
                     0,
                     replyTo),
             timeout)
-        .thenApply(reply -> reply.filter(it -> it.status() == ReadStatus.DAMAGED).isPresent());
+        .thenApply(
+            reply ->
+                reply
+                    .filter(
+                        it -> it.status() == ReadStatus.DAMAGED || it.status() == ReadStatus.LOST)
+                    .isPresent());
   }
 }

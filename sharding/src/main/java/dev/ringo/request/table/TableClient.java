@@ -244,7 +244,7 @@ public final class TableClient {
       case BUSY ->
           throw tables.failed(Reason.BUSY, "too many scans are in progress: try again later");
       case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
-      case NO_REPLICA, UNAVAILABLE, DAMAGED, UNSORTED ->
+      case NO_REPLICA, UNAVAILABLE, DAMAGED, LOST, UNSORTED ->
           throw tables.failed(
               Reason.UNAVAILABLE,
               "the replica being read is gone, or too much of it was overwritten: restart the"

@@ -45,26 +45,26 @@ final class QuarantineTest {
 
   @Test
   void oneReadableReplicaInSyncIsEnough() {
-    assertThat(canReplace(new Found(B, LOG, false, false), A, B, D)).isTrue();
-    assertThat(canReplace(new Found(B, LOG, false, false), B)).isTrue();
+    assertThat(canReplace(new Found(B, LOG, false, false, false), A, B, D)).isTrue();
+    assertThat(canReplace(new Found(B, LOG, false, false, false), B)).isTrue();
   }
 
   /** This replica may have intact data where the other one is damaged. */
   @Test
   void notIfThatOneIsDamagedOrHasLostEntries() {
-    assertThat(canReplace(new Found(B, LOG, false, true), A, B)).isFalse();
-    assertThat(canReplace(new Found(B, LOG.upTo(4), false, false), A, B)).isFalse();
+    assertThat(canReplace(new Found(B, LOG, false, true, false), A, B)).isFalse();
+    assertThat(canReplace(new Found(B, LOG.upTo(4), false, false, false), A, B)).isFalse();
   }
 
   @Test
   void anyOtherReplicaMustBeListedAndClosed() {
-    assertThat(canReplace(new Found(C, LOG, false, false), A, B)).isFalse();
-    assertThat(canReplace(new Found(D, LOG, true, false), A, B)).isFalse();
-    assertThat(canReplace(new Found(C, LOG, true, false), A, B)).isTrue();
+    assertThat(canReplace(new Found(C, LOG, false, false, false), A, B)).isFalse();
+    assertThat(canReplace(new Found(D, LOG, true, false, false), A, B)).isFalse();
+    assertThat(canReplace(new Found(C, LOG, true, false, false), A, B)).isTrue();
   }
 
   @Test
   void theLastReplicaInSyncStays() {
-    assertThat(canReplace(new Found(C, LOG, true, false), A)).isFalse();
+    assertThat(canReplace(new Found(C, LOG, true, false, false), A)).isFalse();
   }
 }

@@ -258,7 +258,7 @@ final class DataSerializerTest {
         new CreateReply(5, CreateStatus.EXISTS, node, 3, Optional.empty()),
         new ReplicaHost.FindReplica(chunk, ref()),
         new ReplicaHost.FindReplicaReply(
-            Optional.of(new ReplicaHost.FindReplicaReply.Found(replica, log, true, false))),
+            Optional.of(new ReplicaHost.FindReplicaReply.Found(replica, log, true, false, true))),
         new ReplicaHost.ClaimReplica(new Protocol.Claim(replica, epoch, info, true, 3), ref()),
         new ReplicaHost.DropReplica(replica, chunk, epoch),
         new ReplicaHost.QuarantineReplica(chunk),

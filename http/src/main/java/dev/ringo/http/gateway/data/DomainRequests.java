@@ -295,7 +295,8 @@ public final class DomainRequests {
       return () -> list(client.versions(domain, key, after, options).take(limit));
     }
     return parameters.flag("single")
-        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.one(call, found, false))
+        ? () ->
+            client.getOne(domain, key, options).thenCompose(found -> gets.one(call, found, false))
         : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));
   }
 
@@ -303,7 +304,7 @@ public final class DomainRequests {
     ContentSandbox.refuseCode(call);
     if (!call.parameters().flag("versions")) {
       boolean withHeaders = !call.parameters().flag("raw");
-      return () -> get.get().thenApply(found -> gets.one(call, found, withHeaders));
+      return () -> get.get().thenCompose(found -> gets.one(call, found, withHeaders));
     }
     return () ->
         list(

@@ -20,6 +20,7 @@ import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.FailedDownloads;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
@@ -85,12 +86,14 @@ final class Gets {
    *
    * @param withHeaders whether metadata becomes headers, which the Erlang gateway did not send
    */
-  HttpResponse one(Call call, ValuesResult<Value> result, boolean withHeaders) {
+  CompletionStage<HttpResponse> one(Call call, ValuesResult<Value> result, boolean withHeaders) {
     boolean isJson = call.wantsJson();
-    return reply(
-        result,
-        isJson ? Optional.empty() : Optional.of(Replies.KEY_NOT_FOUND),
-        found -> one(call, found.values().get(0), isJson, withHeaders && !isJson));
+    return FailedDownloads.check(
+        reply(
+            result,
+            isJson ? Optional.empty() : Optional.of(Replies.KEY_NOT_FOUND),
+            found -> one(call, found.values().get(0), isJson, withHeaders && !isJson)),
+        Failures::coded);
   }
 
   /** Returns the reply. For a key without values, prefers the Erlang gateway's reply. */

@@ -9,6 +9,7 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.ByteRange;
+import dev.ringo.http.exchange.FailedDownloads;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.StreamedReply;
@@ -80,7 +81,14 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
                         part ->
                             reply(request, object, part)
                                 .addHeaders(expiration(request, bucket, object.version()))
-                                .addHeaders(S3Replies.version(bucket, object.version().id()))));
+                                .addHeaders(S3Replies.version(bucket, object.version().id()))))
+        .thenCompose(
+            reply ->
+                FailedDownloads.check(
+                    reply,
+                    failure -> {
+                      throw S3Exception.of(failure);
+                    }));
   }
 
   private static List<HttpHeader> expiration(

@@ -33,6 +33,8 @@ public final class ClusterCommands {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
+  private static final int MAX_UNFOUND_IN_STATUS = 20;
+
   private record AcceptedLoss(int chunks) {}
 
   private ClusterCommands() {}
@@ -72,6 +74,9 @@ public final class ClusterCommands {
           .ifPresent(System.out::println);
       health.backup().map(ProgressLines::backup).ifPresent(System.out::println);
       printStats(health);
+      if (health.counts().damaged() > 0) {
+        printUnfound(gateway.get(SCRUB).rows(ScrubRow[].class), MAX_UNFOUND_IN_STATUS);
+      }
     }
     return health.state().equals("ok") ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -206,10 +211,35 @@ public final class ClusterCommands {
           node.differing());
     }
     json.printReply(table, rows);
+    if (!json.isEnabled()) {
+      printUnfound(nodes, Integer.MAX_VALUE);
+    }
     try {
       printUnresponsive(nodes, gateway);
     } catch (CommandFailure e) {
       System.err.println("ringo scrub: not known whether all nodes answered: " + e.getMessage());
+    }
+  }
+
+  private static void printUnfound(List<ScrubRow> nodes, int max) {
+    List<String> names =
+        nodes.stream()
+            .flatMap(it -> it.unfound().stream())
+            .map(
+                it ->
+                    it.domain()
+                        + "/"
+                        + it.key().replace("%2F", "/")
+                        + it.version()
+                            .filter(id -> !id.equals("null"))
+                            .map(id -> " (version " + id + ")")
+                            .orElse(""))
+            .distinct()
+            .sorted()
+            .toList();
+    names.stream().limit(max).forEach(name -> System.out.println("damaged object: " + name));
+    if (names.size() > max) {
+      System.out.println("'ringo scrub --status' names " + (names.size() - max) + " more");
     }
   }
 

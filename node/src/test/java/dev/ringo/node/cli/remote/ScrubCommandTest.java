@@ -42,6 +42,7 @@ final class ScrubCommandTest {
   }
 
   private static String rows(int left) {
-    return new String(ReplyJson.write(List.of(new ScrubRow("a@h", 3, left, 0, 0, 0, 0))), UTF_8);
+    return new String(
+        ReplyJson.write(List.of(new ScrubRow("a@h", 3, left, 0, 0, 0, 0, List.of()))), UTF_8);
   }
 }

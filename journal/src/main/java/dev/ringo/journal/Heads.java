@@ -1,0 +1,141 @@
+package dev.ringo.journal;
+
+import dev.ringo.format.FieldReader;
+import dev.ringo.format.FieldWriter;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Hole;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * A copy of a range of a data file without its inline values: frame headers, keys, metadata,
+ * references to blobs, and the journal's own frames. {@code docs/disk-format.md} has the encoding.
+ *
+ * @param file the id of the data file
+ * @param from the offset of the first frame
+ * @param to the offset after the last one
+ * @param deflated the pieces of the range
+ */
+record Heads(long file, long from, long to, byte[] deflated) {
+  /** Bytes of the data file, at an offset from the start of the range. */
+  record Piece(int at, byte[] bytes) {
+    boolean isIn(byte[] range) {
+      return Arrays.equals(range, at, at + bytes.length, bytes, 0, bytes.length);
+    }
+  }
+
+  /** Collects consecutive frames. Not thread-safe. */
+  static final class Builder {
+    private static final int MAX_COPIED_BYTES = 32 * 1024;
+    private static final int MAX_RANGE_BYTES = 1024 * 1024;
+
+    private final long from;
+    private final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+    private long to;
+    private boolean isManifest;
+    private boolean isInEntry;
+
+    Builder(long from) {
+      this.from = from;
+      this.to = from;
+    }
+
+    /** Adds the frame at an index, which must be intact except for an inline value. */
+    void add(byte[] bytes, int at) {
+      Frame frame = new Frame(bytes, at);
+      // A manifest stays even when it is dead, so no later put could supersede its hole.
+      boolean isWhole = !Hole.isPossibleIn(frame) || (isManifest && frame.isIntact());
+      int omitted = isWhole ? 0 : frame.valueLength();
+      pieces.write(isWhole ? 1 : 0);
+      pieces.write(bytes, at, frame.length() - omitted - Frame.MAGIC_BYTES);
+      to += frame.length();
+      isInEntry = !frame.endsEntry();
+      // Cheaper than parsing, and a false match only copies one more value.
+      isManifest =
+          frame.has(Frame.VALUE_METADATA)
+              ? new String(bytes, at, frame.length(), StandardCharsets.ISO_8859_1)
+                  .contains("\"MANIFEST\"")
+              : (isManifest && isInEntry);
+    }
+
+    long to() {
+      return to;
+    }
+
+    boolean isEmpty() {
+      return to == from;
+    }
+
+    boolean isFull() {
+      return !isInEntry && (pieces.size() >= MAX_COPIED_BYTES || to - from >= MAX_RANGE_BYTES);
+    }
+
+    Heads build(long file) throws IOException {
+      ByteArrayOutputStream deflated = new ByteArrayOutputStream();
+      Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+      try (OutputStream out = new DeflaterOutputStream(deflated, deflater)) {
+        pieces.writeTo(out);
+      } finally {
+        deflater.end();
+      }
+      return new Heads(file, from, to, deflated.toByteArray());
+    }
+  }
+
+  static Heads of(Frame frame) {
+    FieldReader in = new FieldReader(frame.value());
+    return new Heads(in.int64(), in.int64(), in.int64(), in.bytes());
+  }
+
+  ByteBuffer toFrame() {
+    return ByteBuffer.wrap(
+        Frame.control(
+            Frame.HEADS,
+            FieldWriter.encode(
+                out -> {
+                  out.int64(file);
+                  out.int64(from);
+                  out.int64(to);
+                  out.bytes(deflated);
+                })));
+  }
+
+  int length() {
+    return Math.toIntExact(to - from);
+  }
+
+  boolean overlaps(long start, long end) {
+    return from < end && start < to;
+  }
+
+  /** Returns two pieces for each frame: its copied bytes, and its magic tail. */
+  List<Piece> pieces() throws IOException {
+    byte[] all;
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
+      all = in.readAllBytes();
+    }
+    List<Piece> pieces = new ArrayList<>();
+    int at = 0;
+    for (int next = 0; next < all.length; ) {
+      boolean isWhole = all[next++] == 1;
+      Frame frame = new Frame(all, next);
+      int copied = frame.length() - (isWhole ? 0 : frame.valueLength()) - Frame.MAGIC_BYTES;
+      pieces.add(new Piece(at, Arrays.copyOfRange(all, next, next + copied)));
+      at += frame.length();
+      pieces.add(new Piece(at - Frame.MAGIC_BYTES, Frame.afterValue()));
+      next += copied;
+    }
+    return pieces;
+  }
+}
