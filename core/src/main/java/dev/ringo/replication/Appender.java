@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Handles puts to a domain's chunk: deduplicates entries and appends the new ones. Pure; not
@@ -191,15 +192,20 @@ public final class Appender {
    * @throws DamagedEntryException if an entry is damaged; then none is appended
    */
   public Outcome put(byte[] entries, Origin origin) {
-    return put(entries, origin, List.of());
+    return put(entries, origin, List.of(), entry -> false);
   }
 
   /**
    * Appends the entries that are missing from the log, and whose conditions hold.
    *
    * @param conditions one item for each entry, or no items if none has a condition
+   * @param isProtected whether to refuse a missing entry as {@link PutStatus#PROTECTED}
    */
-  public Outcome put(byte[] entries, Origin origin, List<Optional<PutCondition>> conditions) {
+  public Outcome put(
+      byte[] entries,
+      Origin origin,
+      List<Optional<PutCondition>> conditions,
+      Predicate<Frame> isProtected) {
     if (conditionCheck == null && !conditions.isEmpty()) {
       conditionCheck = new ConditionCheck(ownership.chunkNumber(), ownership.log().last());
     }
@@ -209,6 +215,9 @@ public final class Appender {
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
       Item item = item(scan);
       item.admission = triesReserve ? chunk.admissionToReserve(scan) : admission;
+      if (item.admission == PutStatus.STORED && isProtected.test(scan.frame())) {
+        item.admission = PutStatus.PROTECTED;
+      }
       items.add(item);
     }
     long now = chunk.now();

@@ -40,5 +40,8 @@ public enum PutStatus {
   ID_TAKEN_BY_IDENTICAL,
   /** The entry's {@link PutCondition} is not met, or its key may have been written since. */
   @CodecTag(13)
-  CONFLICT
+  CONFLICT,
+  /** The entry may destroy a version that a legal hold or a lock protects by now. */
+  @CodecTag(14)
+  PROTECTED
 }

@@ -34,6 +34,13 @@ public sealed interface PolicyChange {
             .isAfter(now.atOffset(ZoneOffset.UTC).plusYears(MAX_COMPLIANCE_YEARS).toInstant());
   }
 
+  /** Whether a change sets a legal hold or a lock. */
+  static boolean protects(PolicyChange change) {
+    return change instanceof ComplianceLock
+        || (change instanceof GovernanceLock lock && lock.until().isAfter(Instant.EPOCH))
+        || (change instanceof Hold hold && hold.isHeld());
+  }
+
   /** Whether a change could undo a later protection if it were applied late. */
   static boolean mayWeaken(PolicyChange change) {
     return change instanceof Hold hold

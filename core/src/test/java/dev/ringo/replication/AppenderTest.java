@@ -46,6 +46,16 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
         .containsExactly(PutStatus.STORED);
   }
 
+  @Test
+  void aProtectedEntryIsRefusedUnlessAnEarlierAttemptStoredIt() {
+    assertThat(appender.put(entry(1, 'a'), Origin.NEW, List.of(), any -> true).statuses())
+        .containsExactly(PutStatus.PROTECTED);
+    assertThat(appender.put(entry(1, 'a'), Origin.NEW).statuses())
+        .containsExactly(PutStatus.STORED);
+    assertThat(appender.put(entry(1, 'a'), Origin.WRITER, List.of(), any -> true).statuses())
+        .containsExactly(PutStatus.STORED);
+  }
+
   /** A new owner loads the keys, oldest first, going back one minute beyond their lifetime. */
   @Test
   void aKeyReusedAfterExpiryResolvesToItsLastUseAfterATakeover() {

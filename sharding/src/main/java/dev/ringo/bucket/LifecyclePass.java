@@ -228,29 +228,31 @@ final class LifecyclePass {
         .thenCompose(
             remover -> {
               remover.checkRemoval(Optional.of(version));
-              return log.appendIf(
-                  bucket.name(),
-                  key,
-                  Content.EMPTY,
-                  Attributes.removalOf(version).applyTo(Metadata.NONE),
-                  () ->
-                      log.versions(
-                              bucket.name(),
-                              key,
-                              history ->
-                                  history.versions(
-                                      TimeSpan.ALWAYS,
-                                      Positions.ALL,
-                                      KeySearch.Order.NEWEST_FIRST,
-                                      2))
-                          .thenAcceptBoth(
-                              log.describe(bucket.name(), key, Optional.of(version.id())),
-                              (newest, target) -> {
-                                require(
-                                    isSame(newest.stream().findFirst(), seen.current())
-                                        && isSame(target, version));
-                                require(newest.size() == 1 || !version.equals(seen.current()));
-                              }));
+              return remover
+                  .destructiveLog()
+                  .appendIf(
+                      bucket.name(),
+                      key,
+                      Content.EMPTY,
+                      Attributes.removalOf(version).applyTo(Metadata.NONE),
+                      () ->
+                          log.versions(
+                                  bucket.name(),
+                                  key,
+                                  history ->
+                                      history.versions(
+                                          TimeSpan.ALWAYS,
+                                          Positions.ALL,
+                                          KeySearch.Order.NEWEST_FIRST,
+                                          2))
+                              .thenAcceptBoth(
+                                  log.describe(bucket.name(), key, Optional.of(version.id())),
+                                  (newest, target) -> {
+                                    require(
+                                        isSame(newest.stream().findFirst(), seen.current())
+                                            && isSame(target, version));
+                                    require(newest.size() == 1 || !version.equals(seen.current()));
+                                  }));
             });
   }
 

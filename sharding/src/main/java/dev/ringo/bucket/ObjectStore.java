@@ -211,7 +211,9 @@ public final class ObjectStore {
         remover(bucket, key, removals.stream().anyMatch(it -> it.options().mayDestroy()))
             .thenApply(
                 writer ->
-                    log.removals(writer.bucket().name(), writer.key())
+                    writer
+                        .destructiveLog()
+                        .removals(writer.bucket().name(), writer.key())
                         .remove(
                             removals.stream()
                                 .map(

@@ -47,11 +47,13 @@ record ObjectWriter(
     if (options.condition().isPresent()) {
       checks.add(this::checkCurrent);
     }
-    if (isNull && (!options.mayDestroy() || removal() != Decision.DONE)) {
+    boolean mayReplace = isNull && options.mayDestroy() && removal() == Decision.DONE;
+    if (isNull && !mayReplace) {
       checks.add(this::checkReplacement);
     }
     Metadata entry = (isNull ? attributes.asNullVersion() : attributes).applyTo(metadata);
     return append(
+            mayReplace ? destructiveLog() : log,
             content,
             attributes.kind().hasContent() ? DefaultRetention.apply(bucket.policy(), entry) : entry,
             checks)
@@ -68,6 +70,7 @@ record ObjectWriter(
               }
               checkMayDestroy();
               return append(
+                  destructiveLog(),
                   Content.EMPTY,
                   Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE),
                   options.condition().isPresent() ? List.of(this::checkCurrent) : List.of());
@@ -87,12 +90,21 @@ record ObjectWriter(
         .ifPresent(lock -> lock.checkRemoval(new LockTime(now), options.bypassesGovernance()));
   }
 
+  /** Returns the log for an entry that destroys a version, once this writer has allowed that. */
+  ObjectLog destructiveLog() {
+    // Unlike the clock, this time is the same for all writes, so they share their batches.
+    return log.destructive(bucket.policy().lockEnd());
+  }
+
   private CompletionStage<EntryId> append(
-      Content content, Metadata metadata, List<Supplier<CompletionStage<?>>> checks) {
+      ObjectLog target,
+      Content content,
+      Metadata metadata,
+      List<Supplier<CompletionStage<?>>> checks) {
     return checks.stream()
         .reduce((first, second) -> () -> first.get().thenCompose(any -> second.get()))
-        .map(all -> log.appendIf(bucket.name(), key, content, metadata, all))
-        .orElseGet(() -> log.append(bucket.name(), key, content, metadata));
+        .map(all -> target.appendIf(bucket.name(), key, content, metadata, all))
+        .orElseGet(() -> target.append(bucket.name(), key, content, metadata));
   }
 
   /** Returns the current version with content, if it meets the caller's condition. */

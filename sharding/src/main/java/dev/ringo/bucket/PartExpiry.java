@@ -208,8 +208,8 @@ public final class PartExpiry implements Dependents {
       // Fails if a lock or a hold has intervened, and the expiry then tries again.
       ObjectWriter remover = await(store.remover(bucket, upload.key(), true));
       await(
-          store
-              .log()
+          remover
+              .destructiveLog()
               .removals(bucket.name(), key)
               .removeInOrder(versions, it -> remover.checkRemoval(Optional.of(it))));
     } while (System.nanoTime() - endNanos < 0);

@@ -142,11 +142,12 @@ public final class Services implements Extension {
     ObjectLog log = new ObjectLog(member, reads, scans, puts, DEFAULT_OPTIONS);
     NativeReads nativeReads = new NativeReads(member, local, requests, reads, scans, log);
 
+    fences = new Fences(catalog, infos, requests);
     DomainChanges changes =
-        new DomainChanges(catalog, member.clock(), requests, OwnerSettings.defaultReplicas(ringo));
+        new DomainChanges(
+            catalog, member.clock(), requests, fences, OwnerSettings.defaultReplicas(ringo));
     HandOver handOver = new HandOver(member, local);
     ClusterStatus status = new ClusterStatus(member, handOver);
-    fences = new Fences(catalog, infos, requests);
     int maxErasures = new ConfigSection(ringo, "ringo").atLeastOne("erasure.max-records");
     Erasures erasures =
         new Erasures(member, status, changes, infos, nativeReads, fences, maxErasures);

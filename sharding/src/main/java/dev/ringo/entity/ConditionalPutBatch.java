@@ -5,11 +5,13 @@ import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link PutBatch} in which some entries have conditions. */
-public record ConditionalPutBatch(PutBatch batch, List<Optional<PutCondition>> conditions)
+/** A {@link PutBatch} in which some entries have conditions, or all may destroy versions. */
+public record ConditionalPutBatch(
+    PutBatch batch, List<Optional<PutCondition>> conditions, Optional<Instant> unlockedAt)
     implements PutRequest, DataMessage {
 
   @Override

@@ -9,8 +9,8 @@ import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.Reply;
 
 /**
- * Has an owner enforce the {@link dev.ringo.retention.WriteFence} in the metadata log. It replies
- * when all entries that it accepted before are committed.
+ * Has an owner enforce the {@link dev.ringo.retention.WriteFence}, the holds and the locks in the
+ * metadata log. It replies when all entries that it accepted before are committed.
  */
 public record EnforceFence(long request, ChunkId chunk, ActorRef<Enforced> replyTo)
     implements OwnerMessage.Request, ControlMessage {

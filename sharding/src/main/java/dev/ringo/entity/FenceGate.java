@@ -1,9 +1,12 @@
 package dev.ringo.entity;
 
 import dev.ringo.metadata.Catalog;
+import dev.ringo.retention.Decision;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Holds back the puts of one ownership while its bucket's {@link WriteFence} may be closed. */
@@ -28,6 +31,12 @@ final class FenceGate {
   /** See {@link WriteFence#refusedUpTo}. */
   long refusedUpTo() {
     return fence().refusedUpTo();
+  }
+
+  /** Whether a legal hold or a lock forbids destroying a key's versions at a time. */
+  boolean protects(byte[] key, Instant time) {
+    return catalog.policy(domain).checkRemoval(Optional.of(key), Optional.of(time))
+        != Decision.DONE;
   }
 
   /** Whether puts may be appended now. If not, works towards that. */

@@ -19,7 +19,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.Ownership;
-import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
@@ -126,7 +125,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   @Override
   public boolean serve(Request request) {
     if (request instanceof PutRequest put) {
-      put(put.batch(), put.conditions());
+      put(put);
     } else if (request instanceof Read get && get.upTo() > 0) {
       read(get, get.upTo());
     } else if (request instanceof Read get) {
@@ -143,12 +142,22 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return true;
   }
 
-  private void put(PutBatch put, List<Optional<PutCondition>> conditions) {
+  private void put(PutRequest request) {
+    PutBatch put = request.batch();
 
     loadEarlierKeys();
     Appender.Outcome outcome;
     try {
-      outcome = appender.put(put.entries(), put.origin(), conditions);
+      outcome =
+          appender.put(
+              put.entries(),
+              put.origin(),
+              request.conditions(),
+              entry ->
+                  request
+                      .unlockedAt()
+                      .filter(time -> gate.protects(entry.key(), time))
+                      .isPresent());
     } catch (DamagedEntryException e) {
       chunk.actor().getLog().warn("A put to {} is refused: {}", info.id(), e.getMessage());
       put.replyTo().tell(PutReply.of(put, chunk.self(), PutStatus.DAMAGED));

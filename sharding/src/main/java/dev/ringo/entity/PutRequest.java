@@ -2,6 +2,7 @@ package dev.ringo.entity;
 
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.PutCondition;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,4 +13,9 @@ sealed interface PutRequest extends OwnerMessage.Request permits PutBatch, Condi
 
   /** Returns one item for each entry, or no items if none has a condition. */
   List<Optional<PutCondition>> conditions();
+
+  /** If the entries may destroy versions, returns the time at which the policy must allow that. */
+  default Optional<Instant> unlockedAt() {
+    return Optional.empty();
+  }
 }

@@ -40,7 +40,17 @@ import java.util.function.Supplier;
 
 /** Validates creations, deletions and policy changes, and maps their outcomes to results. */
 public record DomainChanges(
-    Catalog catalog, ClusterClock clock, RequestSender requests, int defaultReplicas) {
+    Catalog catalog,
+    ClusterClock clock,
+    RequestSender requests,
+    Fences fences,
+    int defaultReplicas) {
+
+  private static final Failure NOT_ENFORCED =
+      new Failure(
+          Reason.TIMEOUT,
+          "the policy is changed, but the bucket's newest chunk did not confirm it, so an overwrite"
+              + " or a deletion in flight may still take effect: repeat the change");
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
   private CompletionStage<CreateResult> create(
@@ -113,9 +123,24 @@ public record DomainChanges(
         .thenCompose(
             outcome ->
                 outcome == Decision.DONE && !changes.isEmpty()
-                    ? catalog.awaitLeases(domain).thenApply(any -> outcome)
-                    : CompletableFuture.completedFuture(outcome))
-        .thenCompose(outcome -> policyAfter(outcome, domain, deadline));
+                    ? awaitEffect(domain, changes, deadline)
+                    : policyAfter(outcome, domain, deadline));
+  }
+
+  /**
+   * Waits for the leases and, after a hold or a lock, for the writes that have passed the owner.
+   */
+  private CompletionStage<PolicyResult> awaitEffect(
+      DomainName domain, List<PolicyChange> changes, long deadline) {
+    CompletionStage<Void> enforced =
+        catalog.policy(domain).marksBucket() && changes.stream().anyMatch(PolicyChange::protects)
+            ? fences.enforce(domain, deadline)
+            : CompletableFuture.completedFuture(null);
+    return catalog
+        .awaitLeases(domain)
+        .thenCompose(expired -> enforced)
+        .thenCompose(done -> policyAfter(Decision.DONE, domain, deadline))
+        .exceptionally(unconfirmed -> new PolicyResult.NotFound(NOT_ENFORCED));
   }
 
   private CompletionStage<PolicyResult> policyAfter(

@@ -28,6 +28,7 @@ import dev.ringo.request.object.VersionRemovals;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -139,9 +140,7 @@ final class LockedErasure {
                 page -> completedFuture(page).thenAccept(versions -> versions.forEach(check)))
             : completedFuture(null);
     return checked.thenCompose(
-        done ->
-            forEachPage(
-                Positions.ALL, page -> log().removals(domain, key).removeInOrder(page, check)));
+        done -> forEachPage(Positions.ALL, page -> removals(now).removeInOrder(page, check)));
   }
 
   private static Consumer<ObjectVersion> lockCheck(LockTime now) {
@@ -185,8 +184,7 @@ final class LockedErasure {
   private CompletionStage<Void> remove(EntryId entry, LockTime now) {
     return log()
         .versions(domain, key, history -> history.withEntry(entry))
-        .thenCompose(
-            versions -> log().removals(domain, key).removeInOrder(versions, lockCheck(now)));
+        .thenCompose(versions -> removals(now).removeInOrder(versions, lockCheck(now)));
   }
 
   private CompletionStage<Long> fence(long newestSecond) {
@@ -206,6 +204,10 @@ final class LockedErasure {
   private CompletionStage<KeyState> read() {
     KeyState state = new KeyState();
     return log().forEachSummary(domain, key, EntryFilter.ANY, state::add).thenApply(done -> state);
+  }
+
+  private VersionRemovals removals(LockTime now) {
+    return log().destructive(now.reached().orElse(Instant.EPOCH)).removals(domain, key);
   }
 
   private ObjectLog log() {

@@ -53,10 +53,12 @@ import dev.ringo.request.scan.LostEntries;
 import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.request.write.ConditionalPuts;
 import dev.ringo.request.write.Precondition;
+import dev.ringo.request.write.PutChecks;
 import dev.ringo.request.write.Puts;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.Selection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -98,9 +100,21 @@ public final class ObjectLog {
   private final ScanRequests scans;
   private final Puts puts;
   private final GetOptions options;
+  private final Optional<Instant> unlockedAt;
 
   public ObjectLog(
       MemberServices member, Reads reads, ScanRequests scans, Puts puts, GetOptions options) {
+    this(member, reads, scans, puts, options, Optional.empty());
+  }
+
+  private ObjectLog(
+      MemberServices member,
+      Reads reads,
+      ScanRequests scans,
+      Puts puts,
+      GetOptions options,
+      Optional<Instant> unlockedAt) {
+    this.unlockedAt = unlockedAt;
     this.member = member;
     this.reads = reads;
     this.scans = scans;
@@ -115,7 +129,16 @@ public final class ObjectLog {
   }
 
   public ObjectLog with(GetOptions other) {
-    return new ObjectLog(member, reads, scans, puts, other);
+    return new ObjectLog(member, reads, scans, puts, other, unlockedAt);
+  }
+
+  /**
+   * Returns a log for entries that may destroy versions. Its appends fail with {@link
+   * Failure.Reason#BUSY} if the owner finds the key held, or the domain locked beyond a time that
+   * has been reached.
+   */
+  public ObjectLog destructive(Instant reached) {
+    return new ObjectLog(member, reads, scans, puts, options, Optional.of(reached));
   }
 
   public PartReader parts(Value.Multipart object) {
@@ -509,10 +532,11 @@ public final class ObjectLog {
     PutOptions put =
         PutOptions.within(options.timeout().plusSeconds(content.length() / MIN_BYTES_PER_SECOND))
             .withMetadata(metadata);
+    PutChecks checks = new PutChecks(precondition, unlockedAt);
     return content
         .file()
-        .map(file -> puts.deleteAfter(puts.put(domain, key, file, put, precondition), file))
-        .orElseGet(() -> puts.put(domain, key, content.bytes(), put, precondition));
+        .map(file -> puts.deleteAfter(puts.put(domain, key, file, put, checks), file))
+        .orElseGet(() -> puts.put(domain, key, content.bytes(), put, checks));
   }
 
   /** Deletes the file of content that will not be appended, in the background. */

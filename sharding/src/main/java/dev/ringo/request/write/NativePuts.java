@@ -18,7 +18,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -43,7 +42,7 @@ public record NativePuts(Catalog catalog, RequestsByName byName, PolicyGate gate
                 internalName,
                 key.length + Math.min(value.length, limits().inline()),
                 options,
-                checked -> puts.put(internalName, key, value, checked, Optional.empty())));
+                checked -> puts.put(internalName, key, value, checked, PutChecks.NONE)));
   }
 
   public CompletionStage<PutResult> put(
@@ -58,7 +57,7 @@ public record NativePuts(Catalog catalog, RequestsByName byName, PolicyGate gate
                     internalName,
                     0,
                     options,
-                    checked -> puts.put(internalName, key, value, checked, Optional.empty()))),
+                    checked -> puts.put(internalName, key, value, checked, PutChecks.NONE))),
         value);
   }
 

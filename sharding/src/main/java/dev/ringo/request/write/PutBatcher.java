@@ -19,6 +19,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,19 +33,24 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
    * @param all whether all replicas must acknowledge an entry, not only those in sync
    * @param areRestored whether the entries keep their original ids, and may already be stored
    * @param hasUnusedKeys whether no other put has used the entries' idempotency keys
+   * @param unlockedAt see {@link PutChecks}
    */
   record Key(
       DomainName domain,
       boolean all,
       boolean areRestored,
       boolean hasUnusedKeys,
-      Optional<PutSequence> sequence) {}
+      Optional<PutSequence> sequence,
+      Optional<Instant> unlockedAt) {}
 
   private static final Failure KEYS_UNKNOWN =
       new Failure(
           Reason.UNAVAILABLE,
           "an unavailable replica may have a put with this idempotency key: try again when the"
               + " missing nodes are back or forgotten");
+
+  private static final Failure PROTECTED =
+      new Failure(Reason.BUSY, "a legal hold or a lock was set during this write: try again");
 
   private final Key key;
   private final KnownChunks chunks;
@@ -131,13 +137,15 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
     Origin origin = Origin.ofWriter(areNew, key.hasUnusedKeys());
     PutBatch batch =
         new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo());
-    if (puts.stream().allMatch(put -> put.putCondition().isEmpty())) {
-      messenger().toOwner(batch);
-    } else {
-      List<Optional<PutCondition>> conditions =
-          puts.stream().map(PendingWrite::putCondition).toList();
-      messenger().toOwner(new ConditionalPutBatch(batch, conditions));
-    }
+    List<Optional<PutCondition>> conditions =
+        puts.stream().allMatch(put -> put.putCondition().isEmpty())
+            ? List.of()
+            : puts.stream().map(PendingWrite::putCondition).toList();
+    messenger()
+        .toOwner(
+            conditions.isEmpty() && key.unlockedAt().isEmpty()
+                ? batch
+                : new ConditionalPutBatch(batch, conditions, key.unlockedAt()));
   }
 
   @Override
@@ -214,6 +222,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
         put.markNotStored();
         yield done(put, ConditionalPuts.KEY_EXISTS);
       }
+      case PROTECTED -> refuse(put, PROTECTED);
       case FORGOTTEN -> onIdRejected(put);
       case BUSY -> onNoCapacity(put, Failure.busy("domain"));
       case TOO_MANY_IDEMPOTENCY_KEYS ->

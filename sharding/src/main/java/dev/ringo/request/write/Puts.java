@@ -135,11 +135,7 @@ public final class Puts {
   }
 
   public CompletionStage<PutResult> put(
-      DomainName domain,
-      byte[] key,
-      byte[] value,
-      PutOptions options,
-      Optional<Precondition> precondition) {
+      DomainName domain, byte[] key, byte[] value, PutOptions options, PutChecks checks) {
     Optional<Failure> rejection = check(domain, key, options).or(() -> check(value));
     if (rejection.isEmpty() && value.length > limits.inline()) {
       long deadline = System.nanoTime() + options.timeout().toNanos();
@@ -150,7 +146,7 @@ public final class Puts {
           NotStored::new,
           () ->
               CompletableFuture.supplyAsync(
-                      () -> spool(domain, key, value, options, precondition, deadline), disk)
+                      () -> spool(domain, key, value, options, checks, deadline), disk)
                   .thenCompose(put -> put),
           requests.putRecorder(Stored.class, (long) key.length + value.length));
     }
@@ -163,7 +159,7 @@ public final class Puts {
             send(
                 domain,
                 options,
-                precondition,
+                checks,
                 write(idOf(options), 0, metadata(options, value), key, value, 0, options)),
         requests.putRecorder(Stored.class, bytes));
   }
@@ -173,7 +169,7 @@ public final class Puts {
       byte[] key,
       byte[] value,
       PutOptions options,
-      Optional<Precondition> precondition,
+      PutChecks checks,
       long deadlineNanos) {
     if (deadlineNanos - System.nanoTime() <= 0) {
       return CompletableFuture.completedFuture(
@@ -186,7 +182,7 @@ public final class Puts {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
         PutOptions remainingOptions = options.withTimeout(Deadlines.remaining(deadlineNanos));
-        return deleteAfter(putBlob(domain, key, spooled, remainingOptions, precondition), spooled);
+        return deleteAfter(putBlob(domain, key, spooled, remainingOptions, checks), spooled);
       } catch (IOException e) {
         incoming.drop();
         throw e;
@@ -220,26 +216,18 @@ public final class Puts {
   }
 
   public CompletionStage<PutResult> put(
-      DomainName domain,
-      byte[] key,
-      SpooledBlob value,
-      PutOptions options,
-      Optional<Precondition> precondition) {
+      DomainName domain, byte[] key, SpooledBlob value, PutOptions options, PutChecks checks) {
     return requests.admit(
         0,
         check(domain, key, options),
         NotStored::new,
-        () -> putBlob(domain, key, value, options, precondition),
+        () -> putBlob(domain, key, value, options, checks),
         requests.putRecorder(Stored.class, key.length + value.value().length()));
   }
 
   /** Transfers a value to the nodes of its replicas, and then puts its entry. */
   private CompletionStage<PutResult> putBlob(
-      DomainName domain,
-      byte[] key,
-      SpooledBlob spooled,
-      PutOptions options,
-      Optional<Precondition> precondition) {
+      DomainName domain, byte[] key, SpooledBlob spooled, PutOptions options, PutChecks checks) {
     BlobRef value = spooled.value();
     ByteArrayOutputStream metadata = new ByteArrayOutputStream();
     metadata.writeBytes(metadata(options, EMPTY));
@@ -276,7 +264,7 @@ public final class Puts {
                     // long
                     // upload.
                     put.reassignId(idOf(options));
-                    send(domain, options, precondition, put);
+                    send(domain, options, checks, put);
                   } else {
                     put.result().complete(new NotStored(failureOf(outcome)));
                   }
@@ -357,17 +345,18 @@ public final class Puts {
   }
 
   private CompletionStage<PutResult> send(
-      DomainName domain,
-      PutOptions options,
-      Optional<Precondition> precondition,
-      PendingWrite<PutResult> put) {
+      DomainName domain, PutOptions options, PutChecks checks, PendingWrite<PutResult> put) {
     if (options.id().isEmpty() && erased.has(domain)) {
       chunks.newest(domain).ifPresent(chunk -> postdateIfErased(chunk, put));
     }
-    return options.isIfAbsent() || precondition.isPresent()
+    return options.isIfAbsent() || checks.precondition().isPresent()
         ? conditions.put(
-            domain, put, options, precondition, attempt -> batch(domain, options, attempt))
-        : batch(domain, options, put);
+            domain,
+            put,
+            options,
+            checks.precondition(),
+            attempt -> batch(domain, options, checks, attempt))
+        : batch(domain, options, checks, put);
   }
 
   /**
@@ -382,14 +371,15 @@ public final class Puts {
   }
 
   private CompletionStage<PutResult> batch(
-      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+      DomainName domain, PutOptions options, PutChecks checks, PendingWrite<PutResult> put) {
     PutBatcher.Key key =
         new PutBatcher.Key(
             domain,
             options.ack() == PutOptions.Ack.ALL,
             options.id().isPresent(),
             options.isKeyUnused() && options.sequence().isEmpty(),
-            options.sequence());
+            options.sequence(),
+            checks.unlockedAt());
     return requests.add(
         key,
         messenger ->

@@ -37,7 +37,9 @@ final class PutBatcherTest {
           domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
   private PutBatcher batcher =
       new PutBatcher(
-          new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty()), chunks, messenger);
+          new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty(), Optional.empty()),
+          chunks,
+          messenger);
   private long now = System.nanoTime();
   private long requests;
 
@@ -245,7 +247,8 @@ final class PutBatcherTest {
   void noRestoredPutIsStoredAfterAnEarlierOneFailed() {
     for (PutStatus status : List.of(PutStatus.FULL, PutStatus.BUSY)) {
       PutBatcher.Key key =
-          new PutBatcher.Key(DOMAIN, false, true, false, Optional.of(new PutSequence()));
+          new PutBatcher.Key(
+              DOMAIN, false, true, false, Optional.of(new PutSequence()), Optional.empty());
       batcher = new PutBatcher(key, chunks, messenger);
       CompletableFuture<PutResult> first = put();
       pump();

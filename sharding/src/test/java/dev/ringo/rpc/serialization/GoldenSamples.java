@@ -64,6 +64,7 @@ import dev.ringo.storage.log.TableLog;
 import dev.ringo.storage.log.TableSnapshot;
 import dev.ringo.storage.log.WatchPosition;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,8 +224,9 @@ final class GoldenSamples {
         "conditional-put",
         new ConditionalPutBatch(
             new PutBatch(3, CHUNK, true, Appender.Origin.WRITER, FRAME, ref.narrow()),
-            List.of(Optional.of(new PutCondition(4, 5, true)))));
-    PutStatus[] conflict = {PutStatus.CONFLICT};
+            List.of(Optional.of(new PutCondition(4, 5, true))),
+            Optional.of(Instant.ofEpochSecond(6))));
+    PutStatus[] conflict = {PutStatus.CONFLICT, PutStatus.PROTECTED};
     samples.put("put-conflict", new PutReply(1, OWNER, conflict, new long[] {2}, 4, 5));
     PutStatus[] statuses = {
       PutStatus.STORED,

@@ -118,7 +118,7 @@ final class SimulatedService implements Appender.Chunk {
       return;
     }
     long before = ownership.log().last();
-    Appender.Outcome outcome = appender.put(entries, Origin.WRITER, conditions);
+    Appender.Outcome outcome = appender.put(entries, Origin.WRITER, conditions, entry -> false);
     Set<PutStatus> statuses = Set.copyOf(Arrays.asList(outcome.statuses()));
     if (statuses.contains(PutStatus.SEALED) && ownership.isClosed()) {
       reply.accept(PutStatus.SEALED);
