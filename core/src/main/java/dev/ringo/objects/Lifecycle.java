@@ -16,14 +16,24 @@ import java.util.function.Predicate;
  *
  * @param rules the disabled ones are dropped
  * @param day 24 hours, except in tests
+ * @param delaySince returns how much of the time since an instant does not count
  */
-public record Lifecycle(List<LifecycleRule> rules, Duration day) {
+public record Lifecycle(
+    List<LifecycleRule> rules, Duration day, Function<Instant, Duration> delaySince) {
 
   /** When something expires, and by which rule. */
   public record Expiry(Instant time, String rule) {}
 
   public Lifecycle {
     rules = rules.stream().filter(LifecycleRule::isEnabled).toList();
+  }
+
+  public Lifecycle(List<LifecycleRule> rules, Duration day) {
+    this(rules, day, any -> Duration.ZERO);
+  }
+
+  public Lifecycle delayedBy(Function<Instant, Duration> delay) {
+    return new Lifecycle(rules, day, delay);
   }
 
   /** Returns the prefixes under which versions can expire, without overlaps. */
@@ -48,7 +58,11 @@ public record Lifecycle(List<LifecycleRule> rules, Duration day) {
   public Optional<Expiry> ofObject(String key, Map<String, String> tags, long size, Instant put) {
     return earliest(
         filter -> filter.matches(key, tags, size),
-        rule -> rule.current().date().or(() -> after(put, rule.current().days())));
+        rule ->
+            rule.current()
+                .date()
+                .map(date -> date.plus(delaySince.apply(Instant.EPOCH)))
+                .or(() -> after(put, rule.current().days())));
   }
 
   /**
@@ -95,7 +109,8 @@ public record Lifecycle(List<LifecycleRule> rules, Duration day) {
 
   private Optional<Instant> after(Instant start, int days) {
     return days > 0
-        ? Optional.of(midnightAfter(start).plus(day.multipliedBy(days)))
+        ? Optional.of(
+            midnightAfter(start).plus(day.multipliedBy(days)).plus(delaySince.apply(start)))
         : Optional.empty();
   }
 

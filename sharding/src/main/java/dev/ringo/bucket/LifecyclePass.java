@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Applies lifecycle rules to a bucket once, a page at a time. The listing only proposes: each
@@ -67,7 +68,7 @@ final class LifecyclePass {
   private final ActorSystem<?> system;
   private final ObjectStore store;
   private final Lifecycle lifecycle;
-  private final Instant started;
+  private final TrustedTime started;
   private final Deque<String> prefixes;
   private boolean hasMoreUploads;
 
@@ -80,7 +81,8 @@ final class LifecyclePass {
   /** The listed versions of the last second. A listing repeats them if its marker was compacted. */
   private final Set<EntryId> repeatable = new HashSet<>();
 
-  LifecyclePass(ActorSystem<?> system, ObjectStore store, Lifecycle lifecycle, Instant started) {
+  LifecyclePass(
+      ActorSystem<?> system, ObjectStore store, Lifecycle lifecycle, TrustedTime started) {
     this.system = system;
     this.store = store;
     this.lifecycle = lifecycle;
@@ -112,14 +114,23 @@ final class LifecyclePass {
   }
 
   boolean applies(Lifecycle rules) {
-    return rules.equals(lifecycle);
+    return rules.rules().equals(lifecycle.rules());
   }
 
-  /** Whether another pass has to begin. Everything expires at a midnight. */
-  boolean isOutdated(Instant now) {
+  /**
+   * Whether another pass has to begin: at midnight, with and without the delay, and when a
+   * confirmation has ended the delay.
+   */
+  boolean isOutdated(TrustedTime now) {
     return isDone()
         && (!first.equals(ListQuery.Marker.START)
-            || !now.isBefore(lifecycle.midnightAfter(started)));
+            || !isSameDay(now.clock(), started.clock())
+            || !isSameDay(now.reached(), started.reached())
+            || !now.resumed().equals(started.resumed()));
+  }
+
+  private boolean isSameDay(Instant first, Instant second) {
+    return lifecycle.midnightAfter(first).equals(lifecycle.midnightAfter(second));
   }
 
   /** Handles the next page. After an exception, the next call repeats it. */
@@ -137,7 +148,7 @@ final class LifecyclePass {
         await(uploads.index().list(new ListQuery("", "", position, PAGE_SIZE)));
     for (UploadIndex.Row row : page) {
       Upload upload = row.upload().orElseThrow();
-      if (isDue(lifecycle.ofUpload(upload), now)) {
+      if (isDue(rules -> rules.ofUpload(upload), now)) {
         await(uploads.abort(upload.key(), upload.id()));
       }
       position = new ListQuery.Marker(upload.key(), Optional.of(new VersionId(upload.id())));
@@ -163,7 +174,9 @@ final class LifecyclePass {
         keys.put(key, new Seen(key, version, version.lastModified(), 0, false));
       } else if (newer != null) {
         boolean isDue =
-            isDue(lifecycle.ofNoncurrent(key, version, newer.replaced(), newer.noncurrent()), now);
+            isDue(
+                rules -> rules.ofNoncurrent(key, version, newer.replaced(), newer.noncurrent()),
+                now);
         if (isDue) {
           due.computeIfAbsent(key, any -> new ArrayList<>()).add(version);
         }
@@ -196,8 +209,11 @@ final class LifecyclePass {
     }
   }
 
-  private static boolean isDue(Optional<Lifecycle.Expiry> expiry, TrustedTime now) {
-    return expiry.filter(it -> !it.time().isAfter(now.reached())).isPresent();
+  private boolean isDue(Function<Lifecycle, Optional<Lifecycle.Expiry>> expiry, TrustedTime now) {
+    return expiry
+        .apply(lifecycle.delayedBy(now::delaySince))
+        .filter(it -> !it.time().isAfter(now.clock()))
+        .isPresent();
   }
 
   private CompletionStage<Done> expire(
@@ -206,7 +222,7 @@ final class LifecyclePass {
     for (ObjectVersion version : noncurrent) {
       removed = removed.thenCompose(done -> unlessRefused(remove(bucket, key, version)));
     }
-    if (!isDue(lifecycle.ofCurrent(key.key(), key.current()), now)) {
+    if (!isDue(rules -> rules.ofCurrent(key.key(), key.current()), now)) {
       return removed;
     } else if (key.current().isDeleteMarker()) {
       return key.keepsNoncurrent()

@@ -114,8 +114,8 @@ public final class LifecycleService {
           bucket.name(), System.nanoTime() + Math.min(MAX_INTERVAL.toNanos(), day.toNanos() / 5));
       passes.put(bucket.name(), firstPass(bucket, rules, now));
       return false;
-    } else if (pass.isOutdated(now.reached())) {
-      pass = new LifecyclePass(member.system(), store, rules, now.reached());
+    } else if (pass.isOutdated(now)) {
+      pass = new LifecyclePass(member.system(), store, rules, now);
       passes.put(bucket.name(), pass);
     }
     if (pass.isDone()
@@ -131,7 +131,7 @@ public final class LifecycleService {
    * a pass ends. A stored position would keep a key after its erasure.
    */
   private LifecyclePass firstPass(Bucket bucket, Lifecycle rules, TrustedTime now) {
-    LifecyclePass pass = new LifecyclePass(member.system(), store, rules, now.reached());
+    LifecyclePass pass = new LifecyclePass(member.system(), store, rules, now);
     long oldest = bucket.policy().first();
     long end = catalog.find(bucket.name()).map(CatalogEntry::chunks).orElse(0L);
     long chunk = ThreadLocalRandom.current().nextLong(oldest, Math.max(oldest + 1, end));

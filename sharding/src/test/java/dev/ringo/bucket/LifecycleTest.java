@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pcollections.TreePMap;
 
 /**
@@ -92,8 +94,7 @@ final class LifecycleTest {
   }
 
   private static LifecyclePass passOf(LifecycleRule rule) {
-    return new LifecyclePass(
-        cluster.system(0), store, new Lifecycle(List.of(rule), DAY), Instant.now());
+    return new LifecyclePass(cluster.system(0), store, new Lifecycle(List.of(rule), DAY), in(0));
   }
 
   private void finish(LifecyclePass pass, TrustedTime now) {
@@ -125,6 +126,109 @@ final class LifecycleTest {
     assertThat(versions())
         .map(ObjectPage.Item::key)
         .containsExactly("log/untagged", "log/young", "other");
+  }
+
+  /** Returns a time after an unconfirmed stop of 30 days that ended 20 days ago. */
+  private static TrustedTime afterStop(int daysAhead) {
+    return new TrustedTime(in(daysAhead).clock(), DAY.multipliedBy(30), in(-20).clock());
+  }
+
+  @Test
+  void aStopDelaysOnlyTheObjectsFromBeforeIt() throws Exception {
+    create();
+    put("old", 100);
+    put("before", 51);
+    put("after", 0);
+    LifecycleRule rule =
+        new LifecycleRule(
+            "a", true, ALL, new Current(25, Optional.empty(), false), Noncurrent.NEVER, 0);
+
+    finish(passOf(rule), afterStop(0));
+    assertThat(versions()).map(ObjectPage.Item::key).containsExactly("after", "before");
+    finish(passOf(rule), afterStop(6));
+    assertThat(versions()).map(ObjectPage.Item::key).containsExactly("after");
+    finish(passOf(rule), afterStop(27));
+    assertThat(versions()).isEmpty();
+  }
+
+  @Test
+  void aStopDelaysNeitherLaterUploadsNorVersionsThatWereReplacedLater() throws Exception {
+    create(Bucket.versioningChange(true));
+    put("k", 100);
+    VersionId current = put("k", 0);
+    await(store.uploads(bucket).create("k", Metadata.NONE));
+
+    finish(
+        passOf(new LifecycleRule("a", true, ALL, Current.NEVER, new Noncurrent(3, 0), 3)),
+        afterStop(5));
+
+    assertThat(versions()).map(it -> it.version().id()).containsExactly(current);
+    assertThat(
+            await(
+                store
+                    .uploads(bucket)
+                    .index()
+                    .list(new ListQuery("", "", ListQuery.Marker.START, 10))))
+        .isEmpty();
+  }
+
+  @Test
+  void aStopDelaysADateWithoutHoldingUpOtherRules() throws Exception {
+    create();
+    put("old", 12);
+    put("young", 0);
+    LifecycleRule byDate =
+        new LifecycleRule(
+            "date",
+            true,
+            ALL,
+            new Current(0, Optional.of(in(-5).clock()), false),
+            Noncurrent.NEVER,
+            0);
+    LifecycleRule byAge = new LifecycleRule("age", true, ALL, AFTER_TEN, Noncurrent.NEVER, 0);
+
+    finish(
+        new LifecyclePass(
+            cluster.system(0), store, new Lifecycle(List.of(byDate, byAge), DAY), in(0)),
+        afterStop(0));
+    assertThat(versions()).map(ObjectPage.Item::key).containsExactly("young");
+    finish(passOf(byDate), in(0));
+    assertThat(versions()).isEmpty();
+  }
+
+  /** The last pass began at 12:00 by the clocks, after a stop of two hours. */
+  @ParameterizedTest
+  @CsvSource({
+    "the same day, 11, false, false",
+    "midnight for new objects, 13, false, true",
+    "a confirmation, 0, true, true",
+    "a confirmation of an earlier day, -48, true, true"
+  })
+  void aPassFollows(String event, int hoursLater, boolean isConfirmed, boolean isExpected) {
+    Instant noon = Instant.parse("2030-01-10T12:00:00Z");
+    TrustedTime started = new TrustedTime(noon, Duration.ofHours(2), noon);
+    Instant clock = noon.plus(Duration.ofHours(hoursLater));
+    TrustedTime now =
+        isConfirmed
+            ? new TrustedTime(clock, Duration.ZERO, Instant.EPOCH)
+            : new TrustedTime(clock, started.delay(), noon);
+
+    assertThat(passDoneAt(started).isOutdated(now)).as(event).isEqualTo(isExpected);
+  }
+
+  @Test
+  void aPassFollowsTheDelayedMidnightAndTheCorrectionOfAConfirmedTime() {
+    Instant one = Instant.parse("2030-01-10T01:00:00Z");
+    Duration delay = Duration.ofHours(2);
+    assertThat(
+            passDoneAt(new TrustedTime(one, delay, one))
+                .isOutdated(new TrustedTime(one.plus(delay), delay, one)))
+        .isTrue();
+    assertThat(passDoneAt(in(365)).isOutdated(in(0))).isTrue();
+  }
+
+  private static LifecyclePass passDoneAt(TrustedTime time) {
+    return new LifecyclePass(cluster.system(0), store, new Lifecycle(List.of(), DAY), time);
   }
 
   @Test
@@ -217,7 +321,7 @@ final class LifecycleTest {
                     new LifecycleRule(
                         prefix, true, filter(prefix, Map.of()), AFTER_TEN, Noncurrent.NEVER, 0))
             .toList();
-    Instant started = Instant.now();
+    TrustedTime started = in(0);
     LifecyclePass pass =
         new LifecyclePass(cluster.system(0), store, new Lifecycle(rules, DAY), started);
 

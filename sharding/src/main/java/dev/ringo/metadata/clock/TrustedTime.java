@@ -24,8 +24,13 @@ public record TrustedTime(Instant clock, Duration delay, Instant resumed) {
    * downtime after the timestamp is left out, so entries since the last start age normally.
    */
   public Instant reachedSince(Instant timestamp) {
+    return clock.minus(delaySince(timestamp));
+  }
+
+  /** Returns the part of the delay that may lie after a timestamp. */
+  public Duration delaySince(Instant timestamp) {
     return timestamp.isBefore(resumed)
-        ? clock.minus(Collections.min(List.of(delay, Duration.between(timestamp, resumed))))
-        : clock;
+        ? Collections.min(List.of(delay, Duration.between(timestamp, resumed)))
+        : Duration.ZERO;
   }
 }

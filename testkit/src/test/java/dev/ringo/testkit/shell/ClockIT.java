@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.EntryId;
+import dev.ringo.retention.BucketRules;
+import dev.ringo.retention.LifecycleRule;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.Programs;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +35,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pcollections.TreePMap;
 
 /** Nodes whose clocks are wrong, or step. */
 @Tag("system")
@@ -42,6 +46,7 @@ final class ClockIT {
   private static final int HOUR = 3600;
   private static final long YEAR = 365 * 24 * HOUR;
   private static final int BEFORE_1970 = -2_100_000_000;
+  private static final String SHORT_DAYS = "--set=ringo.value.lifecycle-day=1s";
 
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -153,6 +158,40 @@ final class ClockIT {
     }
   }
 
+  /** Creates a bucket whose object "order" expires in an hour, and "brief" in seconds. */
+  private void createBucketWithRules(Launcher node) throws Exception {
+    URI bucket = domain(node, "ruled");
+    create(bucket, 0);
+    List<LifecycleRule> rules = List.of(expiring("order", HOUR), expiring("brief", 1));
+    String word = new BucketRules(List.of(), rules, List.of()).format().split(",", -1)[1];
+    post(bucket.resolve("/mon/retention/ruled?bucket=used:1,created:1&bucket-rules=" + word));
+    put(bucket, "K", "order");
+  }
+
+  private static LifecycleRule expiring(String prefix, int days) {
+    return new LifecycleRule(
+        prefix,
+        true,
+        new LifecycleRule.Filter(
+            prefix, TreePMap.empty(), Optional.empty(), Optional.empty(), false),
+        new LifecycleRule.Current(days, Optional.empty(), false),
+        LifecycleRule.Noncurrent.NEVER,
+        0);
+  }
+
+  private void assertThatRulesExpireOnlyANewObject(Launcher node) throws Exception {
+    assertThat(put(domain(node, "ruled"), "B", "brief")).contains("\"ok\"");
+    awaitExpiryByRule(node, "brief");
+    assertThat(get(domain(node, "ruled"), "order")).isEqualTo("3 ok one");
+  }
+
+  private void awaitExpiryByRule(Launcher node, String key) {
+    HttpRequest get = HttpRequest.newBuilder(domain(node, "ruled/" + key + "?latest")).build();
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(90))
+        .until(() -> http.send(get, BodyHandlers.discarding()).statusCode(), code -> code == 404);
+  }
+
   private void confirmTime(URI gateway) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(gateway.resolve("/mon/ring/clock"))
@@ -166,7 +205,8 @@ final class ClockIT {
   void nothingExpiresAndNoLockEndsAfterAJumpUntilTheTimeIsConfirmed() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(0);
-    try (Launcher node = start(withShiftedClock(), PortRange.firstOf(3))) {
+    try (Launcher node = start(withShiftedClock(), PortRange.firstOf(3), SHORT_DAYS)) {
+      createBucketWithRules(node);
       URI domain = domain(node, "invoices");
       Instant lockEnd = Instant.now().plus(Duration.ofDays(180));
       post(URI.create(domain + "?create&keep=90d&compliance=" + lockEnd));
@@ -184,12 +224,14 @@ final class ClockIT {
           .contains("ringo_clock_untrusted 1.0");
       shiftClock(0);
       eventually.until(health, reply -> !reply.contains("removal_paused"));
+      assertThatRulesExpireOnlyANewObject(node);
       assertThat(get(domain, "order")).isEqualTo("3 ok one");
 
       shiftClock(YEAR);
       assertThat(run("clock", "--confirm", "--url", domain.resolve("/").toString()))
           .startsWith("trusted");
       eventually.until(node::err, log -> log.contains("Chunk 0 of invoices expired"));
+      awaitExpiryByRule(node, "order");
     }
   }
 
@@ -200,6 +242,7 @@ final class ClockIT {
     int port = PortRange.firstOf(3);
     String data = NodeDirectory.create(directory, NodeId.random()).path().toString();
     try (Launcher node = start(Map.of(), port, "--data", data)) {
+      createBucketWithRules(node);
       post(URI.create(domain(node, "kept") + "?create&keep=1h"));
       post(URI.create(domain(node, "locked") + "?create&lock=" + Instant.now().plusSeconds(HOUR)));
       put(domain(node, "kept"), "K", "order");
@@ -207,11 +250,12 @@ final class ClockIT {
       assertThat(node.awaitExit()).isZero();
     }
     shiftClock(8 * HOUR);
-    try (Launcher node = start(withShiftedClock(), port, "--data", data)) {
+    try (Launcher node = start(withShiftedClock(), port, "--data", data, SHORT_DAYS)) {
       URI brief = domain(node, "brief");
       post(URI.create(brief + "?create&keep=2s"));
       put(brief, "K", "order");
       node.awaitErr("Chunk 0 of brief expired");
+      assertThatRulesExpireOnlyANewObject(node);
       assertThat(get(domain(node, "kept"), "order")).isEqualTo("3 ok one");
       HttpRequest delete = HttpRequest.newBuilder(domain(node, "locked")).DELETE().build();
       assertThat(http.send(delete, BodyHandlers.ofString()).statusCode()).isBetween(400, 499);
@@ -220,6 +264,7 @@ final class ClockIT {
       confirmTime(brief);
       assertThat(http.send(delete, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
       node.awaitErr("Chunk 0 of kept expired");
+      awaitExpiryByRule(node, "order");
     }
   }
 
