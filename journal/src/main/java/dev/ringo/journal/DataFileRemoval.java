@@ -48,7 +48,7 @@ final class DataFileRemoval {
       Disk.forceDirectory(to);
       return;
     }
-    Files.createDirectory(to);
+    Disk.createDirectory(to);
     Disk.forceDirectory(root);
     for (Path file : files) {
       if (rankOf(file, derived) < NEVER) {

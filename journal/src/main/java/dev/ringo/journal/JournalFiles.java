@@ -96,7 +96,10 @@ final class JournalFiles implements Extension, AutoCloseable {
         }
       }
       new UnsyncedWrites(root).onOpen(settings.fsync() == Fsync.ALWAYS);
-      InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
+      // A full disk must not prevent a restart.
+      if (!before.equals(nameOf(settings.fsync()))) {
+        InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
+      }
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw new JournalException(e.getMessage(), e);

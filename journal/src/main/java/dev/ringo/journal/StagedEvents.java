@@ -93,7 +93,7 @@ public final class StagedEvents {
       throw new IOException(path + " was discarded");
     }
     if (file == null) {
-      file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      file = Disk.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     }
     return file;
   }

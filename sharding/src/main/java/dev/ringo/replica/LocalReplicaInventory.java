@@ -4,12 +4,14 @@ import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.InodeReserve;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.index.NodeKeyIndex;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
@@ -28,6 +30,7 @@ import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -104,13 +107,20 @@ public final class LocalReplicaInventory implements PublishedReplicas {
         Optional.of(LocalBlobs.start(member, node, LocalReplicaInventory::blobNamesIn, throttle));
   }
 
-  private static StorageLimit limit(MemberServices member, NodeStore store, long maxBytes) {
+  private StorageLimit limit(MemberServices member, NodeStore store, long maxBytes) {
     if (!store.onDisk()) {
       return new StorageLimit(maxBytes, false);
     }
     long reservedBytes = member.config().getBytes("ringo.store.min-free-space");
+    InodeReserve inodes = blobs.orElseThrow().files().inodes();
+    inodes.fill();
+    BackgroundTask.repeat(member.system(), "ringo-inodes", Duration.ofSeconds(1), inodes::refill);
     return new StorageLimit(
-        maxBytes, true, Optional.of(FileJournal.directory(member.system())), reservedBytes);
+        maxBytes,
+        true,
+        Optional.of(FileJournal.directory(member.system())),
+        reservedBytes,
+        Optional.of(inodes));
   }
 
   /** Returns the names of the blobs that the entries in a replica's directory need. */

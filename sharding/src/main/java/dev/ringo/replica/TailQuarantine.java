@@ -114,7 +114,7 @@ public final class TailQuarantine {
     Path root = FileJournal.directory(system);
     ChunkId chunk = replica.info().id();
     String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis() + SUFFIX;
-    Path directory = Files.createDirectory(root.resolve(name));
+    Path directory = Disk.createDirectory(root.resolve(name));
     try {
       InfoFile.write(directory, Map.of("persistenceId", chunk.directoryName()));
       Disk.replace(directory.resolve(EventReader.DATA_FILE), file -> write(file, replica, tail));

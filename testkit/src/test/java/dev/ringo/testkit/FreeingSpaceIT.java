@@ -14,6 +14,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
+import dev.ringo.model.PutOptions;
 import dev.ringo.model.ReadException;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -54,6 +56,7 @@ final class FreeingSpaceIT {
   private static final int NODES = 3;
   private static final int MIB = 1 << 20;
   private static final int INLINE = 100_000;
+  private static final int BLOB = 263_000;
   private static final int RESERVE = 16 * MIB;
 
   /** The normal delay of compaction stays far above the timeout. */
@@ -98,6 +101,7 @@ final class FreeingSpaceIT {
   void emptyTheDisks() throws Exception {
     for (Path disk : disks) {
       Files.deleteIfExists(disk.resolve("filler"));
+      limitInodes(disk, 100_000);
     }
     if (cluster == onDisk) {
       buckets.forEach(bucket -> join(client().delete(bucket.name().baseName(), TIMEOUT)));
@@ -132,6 +136,28 @@ final class FreeingSpaceIT {
   /** Fills a disk as another program would. */
   private static void leaveFree(Path disk, long bytes) throws Exception {
     Files.write(disk.resolve("filler"), new byte[(int) (free(disk) - bytes)]);
+  }
+
+  private static void limitInodes(Path disk, long total) throws Exception {
+    assertThat(run("mount", "-o", "remount,nr_inodes=" + total, disk.toString())).isTrue();
+  }
+
+  /** The first disk runs out first, so its replicas lag. */
+  private static void leaveInodes(int free) throws Exception {
+    for (Path disk : disks) {
+      try (Stream<Path> files = Files.walk(disk)) {
+        limitInodes(disk, files.count() + free + 3L * disks.indexOf(disk));
+      }
+    }
+  }
+
+  private void awaitOutOfInodes(boolean isExpected) {
+    eventually(
+        () ->
+            assertThat(
+                    join(client().health(TIMEOUT)).readOnlyNodes().stream()
+                        .anyMatch(node -> node.reason().contains("out of inodes")))
+                .isEqualTo(isExpected));
   }
 
   private RingoClient client() {
@@ -201,6 +227,49 @@ final class FreeingSpaceIT {
     deleteEvery(1, bucket, INLINE, small);
     awaitFree(RESERVE + 14 * MIB);
     awaitPut(bucket, 2 * MIB);
+  }
+
+  @Test
+  void deletedObjectsFreeInodesAfterARestartWithoutAny() throws Exception {
+    Bucket bucket = create("inodes");
+    eventually(() -> leaveInodes(60));
+    int count = fill(bucket, BLOB);
+    awaitOutOfInodes(true);
+    cluster.crash(0);
+    cluster.restart(0);
+    join(put(bucket, "small", 1));
+
+    deleteEvery(1, bucket, BLOB, count - 5);
+    awaitOutOfInodes(false);
+    awaitPut(bucket, BLOB);
+  }
+
+  @Test
+  void nativeErasureAndExpiryFreeInodes() throws Exception {
+    DomainName name = DomainName.of("native-inodes");
+    succeeds(client().domain("native-inodes").create());
+    buckets.add(join(store().buckets().find(name)));
+    byte[] key = "key".getBytes(UTF_8);
+    IntFunction<CompletionStage<?>> put =
+        any ->
+            client()
+                .put(name, key, new byte[BLOB], PutOptions.within(TIMEOUT))
+                .thenApply(FailedResult::orThrow);
+    eventually(() -> leaveInodes(60));
+
+    untilFull(put);
+    awaitOutOfInodes(true);
+    succeeds(client().erase(name, key, TIMEOUT));
+    awaitOutOfInodes(false);
+
+    assertThat(untilFull(put)).isPositive();
+    awaitOutOfInodes(true);
+    succeeds(
+        client()
+            .changePolicy(
+                name, List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
+    awaitOutOfInodes(false);
+    eventually(() -> join(put.apply(0)));
   }
 
   @Test

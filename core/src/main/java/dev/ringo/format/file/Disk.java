@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -30,12 +31,24 @@ public final class Disk {
    */
   public static void ensureDirectory(Path directory) throws IOException {
     try {
-      Files.createDirectory(directory);
+      createDirectory(directory);
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(directory)) {
         throw e;
       }
     }
+  }
+
+  /**
+   * Creates a directory. It leaves some of the {@link InodeReserve} for compaction and restarts.
+   */
+  public static Path createDirectory(Path path) throws IOException {
+    return InodeReserve.create(path, InodeReserve.SIZE / 4, () -> Files.createDirectory(path));
+  }
+
+  /** Opens a file whose creation may use the {@link InodeReserve}. */
+  public static FileChannel open(Path file, OpenOption... options) throws IOException {
+    return InodeReserve.create(file, 0, () -> FileChannel.open(file, options));
   }
 
   /** Makes files that were created, renamed or deleted in a directory survive the loss of power. */
@@ -75,7 +88,7 @@ public final class Disk {
   /** Writes and syncs a file, and deletes it on failure. */
   public static void write(Path file, Contents contents) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(
+        open(
             file,
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,

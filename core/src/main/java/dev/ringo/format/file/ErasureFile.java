@@ -62,7 +62,7 @@ public final class ErasureFile {
   /** Durably adds erasures after those that {@link #read} has found before any damage. */
   public void append(Collection<Erasure> erasures) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        Disk.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       Writer out =
           Channels.newWriter(channel.truncate(end).position(end), StandardCharsets.ISO_8859_1);
       for (Erasure erasure : erasures) {

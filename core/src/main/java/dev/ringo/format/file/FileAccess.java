@@ -11,7 +11,7 @@ public class FileAccess {
 
   /** Opens a file. A failure says nothing about the content, as too many files may be open. */
   public FileChannel open(Path file, OpenOption... options) throws IOException {
-    return FileChannel.open(file, options);
+    return InodeReserve.create(file, InodeReserve.SIZE / 2, () -> FileChannel.open(file, options));
   }
 
   /** Returns the free bytes, or 0 if they are unknown. Quick enough for each write. */

@@ -6,6 +6,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.format.file.InodeReserve;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
@@ -13,6 +14,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -70,6 +72,7 @@ public final class BlobFiles {
   private final Path root;
   private final FileAccess access;
   private final long reservedBytes;
+  private final InodeReserve inodes;
   private final UncheckedBlobs unchecked;
   private final StagedBlobs staged;
   private final DirectorySyncs directorySyncs;
@@ -103,6 +106,7 @@ public final class BlobFiles {
     this.root = root;
     this.access = access;
     this.reservedBytes = reservedBytes;
+    this.inodes = new InodeReserve(root);
     this.unchecked = new UncheckedBlobs(root, access);
     this.staged = new StagedBlobs(() -> new StagedBlob(this, access));
     this.directorySyncs = new DirectorySyncs(access);
@@ -147,6 +151,10 @@ public final class BlobFiles {
 
   Path newIncomingPart() {
     return incoming().resolve("value-" + UUID.randomUUID() + PART);
+  }
+
+  public InodeReserve inodes() {
+    return inodes;
   }
 
   public StagedBlobs staged() {
@@ -207,6 +215,16 @@ public final class BlobFiles {
     if (bytes > 0 && access.usableBytes(root) - bytes < use.minFreeBytes(reservedBytes)) {
       throw new IOException("not enough disk space for " + bytes + " bytes of values");
     }
+    if (bytes > 0) {
+      checkInodesFor(use);
+    }
+  }
+
+  private void checkInodesFor(SpaceUse use) throws IOException {
+    inodes.refill();
+    if (use == SpaceUse.PUT ? inodes.isShort() : !inodes.allows(use)) {
+      throw new IOException("the disk is out of inodes");
+    }
   }
 
   /** Creates the file of a blob that this node is about to receive. */
@@ -215,6 +233,7 @@ public final class BlobFiles {
   }
 
   public IncomingBlob receive(EntryId id, IncomingBlob.Listener listener) throws IOException {
+    checkInodesFor(SpaceUse.PUT);
     return new IncomingBlob(this, access, id, listener);
   }
 
@@ -430,12 +449,12 @@ public final class BlobFiles {
   /** Deletes a blob of a chunk, whose entry is erased. */
   public void delete(ChunkId chunk, String name) {
     try {
-      try {
-        Files.writeString(
-            directoryOf(chunk).resolve(ERASED),
-            lineOf(name),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.APPEND);
+      try (FileChannel erased =
+          Disk.open(
+              directoryOf(chunk).resolve(ERASED),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.APPEND)) {
+        Channels.newOutputStream(erased).write(lineOf(name).getBytes(StandardCharsets.US_ASCII));
       } finally {
         // On a full disk, this makes space for the next attempt.
         Files.deleteIfExists(fileOf(chunk, name));

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +44,7 @@ public final class UncheckedBlobs {
     Path marker = markers.resolve(chunk.directoryName());
     if (!Files.exists(marker)) {
       Disk.ensureDirectory(markers);
-      Files.write(marker, new byte[0]);
+      Disk.open(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
       try {
         sync();
       } catch (IOException e) {

@@ -70,7 +70,7 @@ public final class DiskStorage implements IndexStorage {
     unchecked(
         () -> {
           try (FileChannel file =
-              FileChannel.open(
+              Disk.open(
                   prepare(name),
                   StandardOpenOption.CREATE,
                   StandardOpenOption.TRUNCATE_EXISTING,
@@ -85,7 +85,7 @@ public final class DiskStorage implements IndexStorage {
 
   private Path prepare(String name) throws IOException {
     if (!Files.isDirectory(directory)) {
-      Files.createDirectory(directory);
+      Disk.ensureDirectory(directory);
     }
     return directory.resolve(name);
   }

@@ -1,5 +1,6 @@
 package dev.ringo.replica.store;
 
+import dev.ringo.format.file.InodeReserve;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
@@ -31,6 +32,7 @@ public final class StorageLimit {
   private final boolean entriesOnDisk;
   private final Optional<Path> disk;
   private final long reservedBytes;
+  private final Optional<InodeReserve> inodes;
   private final PartialReplicas partial;
   private final Permits transfers = new Permits(TRANSFER_STALL_TIMEOUT);
   private final Permits installs = new Permits(TRANSFER_STALL_TIMEOUT);
@@ -45,7 +47,7 @@ public final class StorageLimit {
    * @param entriesOnDisk whether the entries are on disk, so that only their index takes memory
    */
   public StorageLimit(long maxBytes, boolean entriesOnDisk) {
-    this(maxBytes, entriesOnDisk, Optional.empty(), 0);
+    this(maxBytes, entriesOnDisk, Optional.empty(), 0, Optional.empty());
   }
 
   /**
@@ -53,11 +55,16 @@ public final class StorageLimit {
    * @param reservedBytes bytes of the disk that puts leave free
    */
   public StorageLimit(
-      long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long reservedBytes) {
+      long maxBytes,
+      boolean entriesOnDisk,
+      Optional<Path> disk,
+      long reservedBytes,
+      Optional<InodeReserve> inodes) {
     this.maxBytes = maxBytes;
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
     this.reservedBytes = reservedBytes;
+    this.inodes = inodes;
     this.partial = new PartialReplicas(maxBytes / 4, maxBytes / 2);
     this.free = disk.map(StorageLimit::usableSpace).orElse(Long.MAX_VALUE);
     this.refreshNanos = System.nanoTime() + REFRESH_INTERVAL.toNanos();
@@ -111,11 +118,19 @@ public final class StorageLimit {
 
   /** Whether there is memory for the index of this many entries, and free disk space. */
   public boolean hasCapacityForEntries(long entries) {
-    return hasRoom(SpaceUse.REPLICATION, entries * ENTRY_OVERHEAD);
+    return hasRoom(SpaceUse.REPLICATION, entries * ENTRY_OVERHEAD) && !isOutOfInodes();
   }
 
   public boolean isFull() {
-    return fullReason().isPresent();
+    return stored.get() >= maxBytes || !hasFreeDisk() || !hasInodesFor(SpaceUse.PUT);
+  }
+
+  private boolean hasInodesFor(SpaceUse use) {
+    return inodes.isEmpty() || inodes.get().allows(use);
+  }
+
+  private boolean isOutOfInodes() {
+    return inodes.filter(InodeReserve::isShort).isPresent();
   }
 
   /**
@@ -128,24 +143,27 @@ public final class StorageLimit {
         <= SpaceUse.COMMIT.extraMemoryBytes(maxBytes);
   }
 
-  /** Returns why the store rejects puts; empty if it accepts them. */
+  /** Returns why the store rejects puts, at least large ones; empty if it accepts them. */
   public Optional<String> fullReason() {
     if (stored.get() >= maxBytes) {
       return Optional.of("its memory for replicas is full: see ringo.memory.max-bytes");
     }
     return free() < reservedBytes
         ? Optional.of("its disk is full: see ringo.store.min-free-space")
-        : Optional.empty();
+        : Optional.of("its disk is out of inodes: delete large values or other files")
+            .filter(any -> isOutOfInodes());
   }
 
   /** Whether the store is full, or its disk is about to be. */
   boolean isNearlyFull(long maxValueBytes) {
-    return stored.get() >= maxBytes || spareBytes(maxValueBytes) < 0;
+    return stored.get() >= maxBytes || spareBytes(maxValueBytes) < 0 || isOutOfInodes();
   }
 
   /** Whether a store that was nearly full has enough space to get replicas again. */
   boolean hasAmpleSpace(long maxValueBytes) {
-    return stored.get() < maxBytes - maxBytes / 5 && spareBytes(maxValueBytes) >= diskSize() / 50;
+    return stored.get() < maxBytes - maxBytes / 5
+        && spareBytes(maxValueBytes) >= diskSize() / 50
+        && !isOutOfInodes();
   }
 
   private long spareBytes(long maxValueBytes) {
@@ -171,7 +189,8 @@ public final class StorageLimit {
   /** Whether a use may write to the disk, and take this many bytes of memory. */
   public boolean hasRoom(SpaceUse use, long bytes) {
     return stored.get() + bytes - maxBytes <= use.extraMemoryBytes(maxBytes)
-        && free() >= use.minFreeBytes(reservedBytes);
+        && free() >= use.minFreeBytes(reservedBytes)
+        && hasInodesFor(use);
   }
 
   public void add(long bytes) {

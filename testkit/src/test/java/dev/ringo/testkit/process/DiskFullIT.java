@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -117,6 +119,50 @@ final class DiskFullIT {
       Files.delete(filler);
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> diskErrorOf(again).isEmpty());
+    } finally {
+      assertThat(run("umount", "-l", directory)).isTrue();
+    }
+  }
+
+  /** As after an upgrade from a version that reserved none. */
+  @Test
+  void aNodeWithoutAnyInodesStartsAndDeletesADomainOnceItHasAFew() throws Exception {
+    String directory = data.toString();
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=2g,nr_inodes=1000", "ringo-test", directory),
+        "a file system can be mounted");
+    NodeSpec spec = NodeSpec.SMALL.withData(data);
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-inodes"))) {
+      ProcessNode node = cluster.start(spec);
+      GatewayClient client = GatewayClient.of(cluster, "other", other, Duration.ofMinutes(1));
+      client.create();
+      assertThat(client.put("key", "before")).isEqualTo(Outcome.STORED);
+      node.kill();
+      Path own = data.resolve(node.id().toString());
+      Path filler = Files.move(own.resolve("inode-reserve"), data.resolve("filler"));
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  Files.createTempFile(filler, "", "");
+                }
+              })
+          .hasMessageContaining("No space");
+
+      ProcessNode again = cluster.start(spec.withId(node.id()));
+      assertThat(client.get("key").orElseThrow()).contains("before");
+      assertThat(diskErrorOf(again)).contains("out of inodes");
+      HttpRequest delete =
+          HttpRequest.newBuilder(again.gateway().resolve("/mon/data/other")).DELETE().build();
+      assertThat(
+              HttpClient.newHttpClient()
+                  .send(delete, HttpResponse.BodyHandlers.discarding())
+                  .statusCode())
+          .isEqualTo(200);
+      for (int file = 0; file < 10; file++) {
+        Files.delete(filler.resolve(Integer.toString(file)));
+      }
+      Path replica = own.resolve(ChunkId.of(0, DomainName.of("other")).directoryName());
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(replica));
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();
     }
