@@ -55,7 +55,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   }
 
   /** Whether all frames match their checksums, except for the values of holes. */
-  boolean isIntact() {
+  public boolean isIntact() {
     try {
       for (EntryScan scan = new EntryScan(bytes, 0); scan.next(); ) {
         scan.verifyUnlessHole();

@@ -103,6 +103,13 @@ public final class ChildProtocol {
     }
   }
 
+  public record DamageFound() implements Report {
+    @Override
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
+      ownership.tracker.of(sender.replica()).isDamaged = true;
+    }
+  }
+
   public record Fenced(Epoch by) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
@@ -188,6 +195,11 @@ public final class ChildProtocol {
     @Override
     default void gone() {
       report(new ReplicaLost());
+    }
+
+    @Override
+    default void damaged() {
+      report(new DamageFound());
     }
 
     @Override

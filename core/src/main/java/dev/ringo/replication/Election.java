@@ -41,8 +41,17 @@ record Election(ChunkState state, List<Progress> replicas) {
 
   /** Whether there is no winner until a replica that has failed returns. */
   boolean isBlocked(Predicate<ReplicaId> hasFailed) {
-    return replicas.stream().filter(Election::isSilent).allMatch(it -> hasFailed.test(it.replica))
+    return replicas.stream()
+            .filter(Election::isSilent)
+            .allMatch(it -> it.isDamaged || hasFailed.test(it.replica))
         && winner(any -> false).isEmpty();
+  }
+
+  /** Whether no in-sync replica is still to answer, and one has files to continue from. */
+  boolean hasHeardAll() {
+    return state.status() == ChunkState.Status.ACTIVE
+        && candidates().filter(Election::isSilent).allMatch(it -> it.isDamaged)
+        && candidates().anyMatch(it -> !it.isGone);
   }
 
   private Stream<Progress> candidates() {

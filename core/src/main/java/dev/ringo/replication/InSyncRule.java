@@ -64,7 +64,7 @@ final class InSyncRule {
   }
 
   private void exclude(List<Progress> inSync) {
-    inSync.removeIf(it -> it.isGone || nodes.hasFailed(it.replica));
+    inSync.removeIf(it -> it.isGone || it.isDamaged || nodes.hasFailed(it.replica));
     List<Progress> slow =
         inSync.stream()
             .filter(it -> isInSync(it) && isBehind(it) && (!isWorking(it) || lags.get(it).isSlow()))

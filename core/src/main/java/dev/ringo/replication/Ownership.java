@@ -135,6 +135,7 @@ public class Ownership extends OwnershipState {
             .filter(last -> log().commonWith(grant.log()) < log().commonWith(last.log()))
             .isPresent();
     progress.grant = Optional.of(grant);
+    progress.isDamaged = false;
     if (phase == Phase.CLAIMING) {
       // Its disk may have been mounted again.
       progress.isGone = false;

@@ -33,6 +33,9 @@ final class Progress {
   /** Whether its store denies having it, or its log has lost or contradicts committed entries. */
   boolean isGone;
 
+  /** Whether its store has said, since its last grant, that it cannot be recovered. */
+  boolean isDamaged;
+
   boolean isUnreachable;
 
   /**

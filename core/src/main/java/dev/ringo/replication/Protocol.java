@@ -29,7 +29,7 @@ public final class Protocol {
     }
   }
 
-  public sealed interface ClaimReply permits Granted, ClaimRefused, ReplicaGone {}
+  public sealed interface ClaimReply permits Granted, ClaimRefused, ReplicaGone, ReplicaDamaged {}
 
   /**
    * The replica now follows this epoch, and refuses lower ones.
@@ -58,6 +58,10 @@ public final class Protocol {
    */
   @CodecTag(2)
   public record ReplicaGone(Epoch claimed) implements ClaimReply {}
+
+  /** The replica cannot be recovered from its files. It grants again if they become readable. */
+  @CodecTag(3)
+  public record ReplicaDamaged(Epoch claimed) implements ClaimReply {}
 
   /**
    * A request to append the entries that follow {@code previous}, with the owner's commit index.

@@ -43,5 +43,8 @@ public enum PutStatus {
   CONFLICT,
   /** The entry may destroy a version that a legal hold or a lock protects by now. */
   @CodecTag(14)
-  PROTECTED
+  PROTECTED,
+  /** No in-sync replica can be recovered from its files. */
+  @CodecTag(15)
+  UNRECOVERABLE
 }

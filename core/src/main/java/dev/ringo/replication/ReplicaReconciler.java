@@ -99,7 +99,7 @@ public final class ReplicaReconciler {
    */
   public void tick() {
     tracker.setReplicaCount(nodes.replicaCount());
-    tracker.all().forEach(it -> it.isUnreachable = nodes.isUnreachable(it.replica));
+    tracker.all().forEach(it -> it.isUnreachable = it.isDamaged || nodes.isUnreachable(it.replica));
     ownership.hasSpareStore =
         tracker.hasLoneSurvivor() && nodes.hasRoomBesides(ownership.state().inSync().get(0).node());
     ownership.elect(it -> !it.isUnreachable && nodes.now() - electionDeadline < 0);
@@ -123,7 +123,12 @@ public final class ReplicaReconciler {
   /** Whether no replica with this log is left, or a new chunk needs other replicas. */
   private boolean needsNewEpoch() {
     return ownership.hasLog()
-        ? tracker.count(it -> ownership.isSource(it) && !it.isGone && !nodes.hasFailed(it.replica))
+        ? tracker.count(
+                it ->
+                    ownership.isSource(it)
+                        && !it.isGone
+                        && !it.isDamaged
+                        && !nodes.hasFailed(it.replica))
             == 0
         : ownership.state().status() == ChunkState.Status.NEW && isOffline();
   }
@@ -131,6 +136,11 @@ public final class ReplicaReconciler {
   /** Whether the chunk cannot be served until a node returns, or an operator accepts the loss. */
   public boolean isOffline() {
     return ownership.phase() == Phase.CLAIMING && ownership.election().isBlocked(nodes::hasFailed);
+  }
+
+  /** Whether the chunk {@link #isOffline} because all its in-sync replicas have lost entries. */
+  public boolean isUnrecoverable() {
+    return isOffline() && ownership.election().hasHeardAll();
   }
 
   /** Whether all replicas are in place and up to date. */

@@ -49,6 +49,9 @@ public final class Replicator {
     /** Reports that the replica is lost permanently. */
     void gone();
 
+    /** Reports that the replica has failed, until it grants again. */
+    void damaged();
+
     /** Reports that the replica follows a higher epoch: this ownership is over. */
     void refused(Epoch promised);
 
@@ -206,6 +209,8 @@ public final class Replicator {
       }
     } else if (reply instanceof ReplicaGone gone && gone.claimed().equals(claim.epoch())) {
       effects.gone();
+    } else if (granted == null && reply.equals(new Protocol.ReplicaDamaged(claim.epoch()))) {
+      effects.damaged();
     } else if (reply instanceof Granted grant && expects(grant)) {
       long retainedIndex = log == null ? match : Math.min(match, log.commonWith(grant.log()));
       if (retainedIndex < match) {

@@ -164,6 +164,38 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     assertThat(new ReplicaReconciler(next, MAX_LAG, this).isOffline()).isTrue();
   }
 
+  @Test
+  void aChunkIsUnrecoverableOnlyWhileAllInSyncReplicasAreDamaged() {
+    Protocol.Granted intact = granted(6, ownership.log());
+    Ownership next = owner(ownership.state().claimedBy(intact.epoch()).orElseThrow());
+    ReplicaReconciler claiming = new ReplicaReconciler(next, MAX_LAG, this);
+    next.tracker.of(A).isDamaged = true;
+    next.tracker.of(B).isDamaged = true;
+    assertThat(claiming.isOffline()).isFalse();
+    fail(C);
+    assertThat(claiming.isOffline()).isTrue();
+    assertThat(claiming.isUnrecoverable()).as("C may return").isFalse();
+    next.tracker.of(C).isDamaged = true;
+    assertThat(claiming.isUnrecoverable()).isTrue();
+    next.onGranted(A, intact);
+    claiming.tick();
+    assertThat(next.hasLog()).isTrue();
+    assertThat(claiming.isOffline()).isFalse();
+  }
+
+  @Test
+  void damagedReplicasCountAsFailed() {
+    setLatency(NEVER, B, C);
+    List.of(B, C).forEach(it -> ownership.tracker.of(it).isDamaged = true);
+    run(3 * TICK);
+    assertInSync(A);
+    ownership.tracker.of(A).isDamaged = true;
+    reconciler.tick();
+    decide();
+    reconciler.tick();
+    assertThat(ownership.phase()).isEqualTo(Ownership.Phase.LOST);
+  }
+
   /** Out of sync, it could not take the entry into its reserve, as the others are about to. */
   @Test
   void aFullReplicaStaysInSyncUntilTheOthersHaveTheEntry() {

@@ -62,6 +62,11 @@ final class ReplicatorRecorder implements Replicator.Effects {
   }
 
   @Override
+  public void damaged() {
+    effects.add("damaged");
+  }
+
+  @Override
   public void refused(Epoch promised) {
     effects.add("refused by " + promised.number());
   }

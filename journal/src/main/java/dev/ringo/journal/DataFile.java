@@ -131,32 +131,6 @@ final class DataFile {
     return exists() && isBelowMark(end);
   }
 
-  /**
-   * Lets a file that {@link #isRolledBack} continue after its last complete event. It becomes the
-   * successor of the lost file, so neither the commit log nor a derived file applies to it.
-   */
-  synchronized void acceptLoss() throws IOException {
-    recover();
-    if (!isRolledBack()) {
-      return;
-    }
-    long freshId = HighWaterMark.successorOf(marks.of(directoryName()).orElseThrow().id());
-    heads.delete(() -> {});
-    try (FileChannel file = FileChannel.open(path(), StandardOpenOption.WRITE)) {
-      file.truncate(validEnd);
-      file.force(true);
-      // The id comes last: until then, a crash leaves the file rolled back.
-      Disk.writeAll(file, 0, ByteBuffer.wrap(EventReader.firstFrame(freshId)));
-      file.force(false);
-    }
-    id = freshId;
-    end = validEnd;
-    hasDamagedEnds = false;
-    marks.raise(directoryName(), new HighWaterMark(id, end));
-    marks.save();
-    LOG.warn("{} continues from byte {}, without the events that it has lost", path(), end);
-  }
-
   private boolean isBelowMark(long offset) {
     HighWaterMark found = new HighWaterMark(id, offset);
     return marks.of(directoryName()).filter(mark -> mark.isAfter(found)).isPresent();
@@ -338,7 +312,7 @@ final class DataFile {
     marks.save();
   }
 
-  private static long freshId() {
+  static long freshId() {
     return ThreadLocalRandom.current().nextLong() | 1;
   }
 

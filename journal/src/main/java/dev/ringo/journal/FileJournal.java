@@ -240,18 +240,24 @@ public final class FileJournal extends AsyncWriteJournal {
     return JournalFiles.get(system).inUse(persistenceId).filter(DataFile::isRolledBack).isPresent();
   }
 
-  /** Makes a file that {@link #isRolledBack} readable as it is. Its actor must not be running. */
+  /**
+   * Cuts the file of a replica before the first event that cannot be replayed. Its actor must not
+   * be running.
+   *
+   * @param name of the directory that keeps the old files, as for {@link #quarantine}
+   */
   public static CompletionStage<Void> acceptLoss(
-      ClassicActorSystemProvider system, String persistenceId) {
+      ClassicActorSystemProvider system, String persistenceId, boolean isTable, String name) {
     JournalFiles files = JournalFiles.get(system);
-    return files
-        .committer()
-        .run(
-            () -> {
-              DataFile file = files.of(persistenceId);
-              file.acceptLoss();
-              files.openToRead().releaseReadersOf(file.path());
-            });
+    EventConverter events = new EventConverter(system.classicSystem());
+    Path directory = files.directoryOf(persistenceId);
+    Committer.Step cut =
+        () ->
+            new ReadablePrefix(
+                    isTable ? FileSnapshots.newestIntact(directory, events) : Long.MAX_VALUE,
+                    !isTable)
+                .replace(files, persistenceId, files.root().resolve(name));
+    return files.committer().run(cut);
   }
 
   /** Removes the contents of the commit log, once the data files have them. */

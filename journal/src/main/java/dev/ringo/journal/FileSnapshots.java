@@ -162,6 +162,21 @@ public final class FileSnapshots extends SnapshotStore {
     }
   }
 
+  /** Returns the sequence number of the newest intact snapshot in a directory; 0 for none. */
+  static long newestIntact(Path directory, EventConverter events) throws IOException {
+    for (Stored snapshot : stored(directory)) {
+      try {
+        SnapshotFile.read(snapshot.file(), events);
+        return snapshot.sequenceNumber();
+      } catch (IOException e) {
+        if (!LostEventsException.isDamage(e)) {
+          throw e;
+        }
+      }
+    }
+    return 0;
+  }
+
   /** Checks the frames in the newest snapshot of a persistent actor. */
   public static FileCheck.Part check(ClassicActorSystemProvider system, String persistenceId)
       throws IOException {
@@ -251,7 +266,7 @@ public final class FileSnapshots extends SnapshotStore {
     return tasks.run(() -> delete(files.directoryOf(persistenceId), filter));
   }
 
-  private static Void delete(Path directory, Predicate<Stored> filter) throws IOException {
+  static Void delete(Path directory, Predicate<Stored> filter) throws IOException {
     List<Stored> all = stored(directory);
     for (Stored snapshot : all) {
       if (filter.test(snapshot)) {

@@ -71,7 +71,7 @@ final class HighWaterMarksTest {
 
     try (JournalFiles files = open(fsync)) {
       assertThat(recover(files).isRolledBack()).isTrue();
-      recover(files).acceptLoss();
+      new ReadablePrefix(0, false).replace(files, WrittenEvents.ID, directory.resolve("damaged.1"));
     }
     try (JournalFiles files = open(fsync)) {
       assertThat(recover(files).isRolledBack()).isFalse();

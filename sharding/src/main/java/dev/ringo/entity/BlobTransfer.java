@@ -207,7 +207,9 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   }
 
   private Behavior<Command> onRefused(PutStatus reason) {
-    if (reason == PutStatus.NO_SUCH_DOMAIN || reason == PutStatus.BUSY) {
+    if (reason == PutStatus.NO_SUCH_DOMAIN
+        || reason == PutStatus.BUSY
+        || reason == PutStatus.UNRECOVERABLE) {
       return finish(reason);
     }
     // The owner may be about to serve, or to create the next chunk.

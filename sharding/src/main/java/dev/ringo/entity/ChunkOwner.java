@@ -344,8 +344,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private void advance() {
     if (mustStepDown()) {
       stepDown();
-    } else if (owned.isOffline()) {
-      waiting.refuseAll(ReadStatus.NO_REPLICA);
+    } else if (owned.offlineReason().isPresent()) {
+      owned.offlineReason().ifPresent(waiting::refuseAll);
       passivateAfter(owned.idleTimeout());
     } else if (owned.isServing()) {
       owned.advance();

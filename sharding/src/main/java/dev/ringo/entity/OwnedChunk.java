@@ -140,9 +140,9 @@ final class OwnedChunk extends Replicators {
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
 
-  /** See {@link dev.ringo.replication.ReplicaReconciler#isOffline}. */
-  boolean isOffline() {
-    return placement.isOffline();
+  /** Empty unless {@link dev.ringo.replication.ReplicaReconciler#isOffline}. */
+  Optional<ReadStatus> offlineReason() {
+    return placement.offlineReason();
   }
 
   /** Prepares for a put, and returns whether it can be served now. */

@@ -55,6 +55,7 @@ public record PutReply(
   static PutStatus refused(ReadStatus reason) {
     return switch (reason) {
       case BUSY -> PutStatus.BUSY;
+      case UNRECOVERABLE -> PutStatus.UNRECOVERABLE;
       case NO_REPLICA -> PutStatus.NO_REPLICA;
       case NO_SUCH_DOMAIN -> PutStatus.NO_SUCH_DOMAIN;
       case UNAVAILABLE, OK, DAMAGED, LOST, UNSORTED -> PutStatus.UNAVAILABLE;

@@ -7,6 +7,7 @@ import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.Connectivity;
 import dev.ringo.replica.read.OwnerMessage;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
@@ -18,6 +19,7 @@ import dev.ringo.throttle.ReplicationThrottle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -83,8 +85,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     reconciler.advance();
   }
 
-  boolean isOffline() {
-    return reconciler.isOffline();
+  Optional<ReadStatus> offlineReason() {
+    return reconciler.isOffline()
+        ? Optional.of(
+            reconciler.isUnrecoverable() ? ReadStatus.UNRECOVERABLE : ReadStatus.NO_REPLICA)
+        : Optional.empty();
   }
 
   /** Whether a move waits for its target to answer a ping. The answer is valid only briefly. */

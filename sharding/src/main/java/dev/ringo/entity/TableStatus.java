@@ -30,12 +30,16 @@ public enum TableStatus {
   UNAVAILABLE,
   /** The table exists, but no node has a replica of the partition. */
   @CodecTag(9)
-  NO_REPLICA;
+  NO_REPLICA,
+  /** No in-sync replica can be recovered from its files. */
+  @CodecTag(10)
+  UNRECOVERABLE;
 
   /** Maps the reason why the owner is not serving to an entry status. */
   static TableStatus of(ReadStatus refusal) {
     return switch (refusal) {
       case BUSY -> BUSY;
+      case UNRECOVERABLE -> UNRECOVERABLE;
       case NO_REPLICA -> NO_REPLICA;
       case NO_SUCH_DOMAIN -> NO_SUCH_TABLE;
       case UNAVAILABLE, OK, DAMAGED, LOST, UNSORTED -> UNAVAILABLE;

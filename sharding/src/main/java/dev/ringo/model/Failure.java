@@ -16,6 +16,12 @@ public record Failure(Reason reason, String message) {
           "a chunk is offline, because no running node has an in-sync replica of it: start the nodes"
               + " that 'ringo status' names");
 
+  public static final Failure UNRECOVERABLE =
+      new Failure(
+          Reason.DAMAGED,
+          "a chunk is offline, because the files of all its in-sync replicas are damaged: to continue"
+              + " from what is readable, run 'ringo accept-loss' with the name that 'ringo status' lists");
+
   /** No value of a key was found, but the end of a chunk is unknown. */
   public static final Failure MAY_HAVE_VALUES =
       new Failure(
@@ -104,7 +110,7 @@ public record Failure(Reason reason, String message) {
      * missing nodes.
      */
     UNAVAILABLE,
-    /** No reachable replica can read an entry that the answer depends on. Others can be read. */
+    /** No reachable replica can read an entry or a chunk. The message says how to continue. */
     DAMAGED,
     /** Entries at a scan's position expired before it read them. Retrying does not help. */
     EXPIRED,

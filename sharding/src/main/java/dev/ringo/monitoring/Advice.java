@@ -122,7 +122,7 @@ public record Advice(String works, String todo, String command, String page) {
       return health.unavailable() > 0
           ? new Advice(
               works,
-              "Bring back a disk with an in-sync replica. If there is none, continue from the remaining replicas, which may lack the newest values.",
+              "Bring back a disk with an intact in-sync replica. If there is none, continue from what the remaining replicas can read, and then run 'ringo salvage' on their nodes' directories.",
               "./ringo accept-loss DOMAIN",
               MOST_LOST)
           : new Advice(

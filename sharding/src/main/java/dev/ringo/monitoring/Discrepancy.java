@@ -14,7 +14,7 @@ public record Discrepancy(ChunkId chunk, Kind kind) {
     /** Its recovery keeps failing, so it answers no claim. */
     UNREADABLE,
     /**
-     * Its file has lost writes, or it is in sync without the state's committed position. Only an
+     * Its files have lost events, or it is in sync without the state's committed position. Only an
      * unclean election can choose it.
      */
     TRUNCATED,

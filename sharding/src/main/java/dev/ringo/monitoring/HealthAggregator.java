@@ -102,7 +102,7 @@ final class HealthAggregator {
       return Optional.empty();
     } else if (found.isEmpty() && source.mayBeUnread(chunk)) {
       // If it stays unreadable after the loss was accepted, the operator can still give it up.
-      if (source.isTruncated(chunk) && state.status() == ChunkState.Status.ACTIVE) {
+      if (source.hasLostEvents(chunk) && state.status() == ChunkState.Status.ACTIVE) {
         return Optional.of(Discrepancy.Kind.TRUNCATED);
       }
       return Optional.of(

@@ -236,8 +236,8 @@ public final class HealthHost {
     }
 
     @Override
-    public boolean isTruncated(ChunkId chunk) {
-      return store.isTruncated(chunk);
+    public boolean hasLostEvents(ChunkId chunk) {
+      return store.hasLostEvents(chunk);
     }
 
     @Override

@@ -38,8 +38,8 @@ interface HealthSource {
   /** Whether the recovery of an unread replica keeps failing. */
   boolean cannotRecover(ChunkId chunk);
 
-  /** Whether the file of an unread replica is shorter or older than it was. */
-  boolean isTruncated(ChunkId chunk);
+  /** Whether that is because its files are damaged or have lost writes. */
+  boolean hasLostEvents(ChunkId chunk);
 
   /** Returns the chunks whose owners run on the node. */
   Set<ChunkId> owned();

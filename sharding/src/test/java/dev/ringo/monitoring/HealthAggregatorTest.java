@@ -156,7 +156,7 @@ final class HealthAggregatorTest {
     }
 
     @Override
-    public boolean isTruncated(ChunkId chunk) {
+    public boolean hasLostEvents(ChunkId chunk) {
       return false;
     }
 

@@ -2,6 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.reply.RetentionReply;
+import dev.ringo.model.Failure;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.backup.Listing.Expiry;
@@ -436,7 +437,10 @@ final class Archiver {
           salvage(part, reached(from, pieces), to, e.entriesBefore, pieces);
         }
       } catch (CommandFailure e) {
-        lostValue = Optional.of(e).filter(failure -> failure.code().equals("damaged"));
+        lostValue =
+            Optional.of(e)
+                .filter(failure -> failure.code().equals("damaged"))
+                .filter(failure -> !failure.getMessage().contains(Failure.UNRECOVERABLE.message()));
         if (lostValue.isEmpty() && (range.isLast() || !e.code().equals("expired"))) {
           gaps.add(new Gap(reached(from, pieces), counted(e)));
         }

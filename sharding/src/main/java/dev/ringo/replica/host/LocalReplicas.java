@@ -17,7 +17,9 @@ import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replica.table.TableSettings;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.Protocol;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.SealedIndexStore;
 import java.time.Duration;
@@ -479,10 +481,7 @@ final class LocalReplicas {
       inventory.transition(chunk, ReplicaLifecycle.RESTARTED);
       deliverBuffered(chunk);
     }
-    health.onRecoveryFailed(
-        chunk,
-        node.store().onDisk()
-            && FileJournal.isRolledBack(context.getSystem(), persistenceIdOf(chunk)));
+    health.onRecoveryFailed(chunk, isDamaged && node.store().onDisk());
     if (isDamaged
         && node.store().onDisk()
         && ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES == 0
@@ -513,17 +512,30 @@ final class LocalReplicas {
     boolean isTable = isTable(chunk);
     context.pipeToSelf(
         node.eraseRolledBack(system, chunk, id)
-            .thenCompose(done -> node.store().acceptLoss(system, id, isTable)),
+            .thenCompose(
+                done -> node.store().acceptLoss(system, id, isTable, quarantineName(chunk))),
         (done, failure) -> new Step(() -> onLossAccepted(chunk, failure)));
   }
 
   private void onLossAccepted(ChunkId chunk, Throwable failure) {
     if (failure != null) {
       context.getLog().error("{} cannot continue from its file: {}", chunk, failure.toString());
+    } else {
+      health.quarantined();
     }
     repeatErasures(chunk);
     resume(chunk);
+    node.metadata().find(chunk).ifPresent(this::restoreGrant);
     stopIfEmpty(chunk);
+  }
+
+  /** Lets a replica take part in the unclean election even if it has lost all its events. */
+  private void restoreGrant(ChunkState state) {
+    state.replicas().stream()
+        .filter(it -> it.node().equals(node.store().node()) && it.store() == node.store().id())
+        .map(own -> new Protocol.Claim(own, state.epoch(), state.info(), false))
+        .map(claim -> new Replica.Claim(claim, true, context.getSystem().ignoreRef()))
+        .forEach(claim -> tell(state.info().id(), claim));
   }
 
   /**
@@ -540,8 +552,12 @@ final class LocalReplicas {
     restart(chunk);
   }
 
+  private static String quarantineName(ChunkId chunk) {
+    return FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis();
+  }
+
   private void rename(ChunkId chunk) {
-    String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis();
+    String name = quarantineName(chunk);
     ActorSystem<?> system = context.getSystem();
     String id = persistenceIdOf(chunk);
     boolean isRolledBack = FileJournal.isRolledBack(system, id);

@@ -21,8 +21,8 @@ import java.util.Optional;
  * that the owner replaces it. Polls until then, or until the replica is readable again. A replica
  * of a deleted or expired chunk needs no other replica.
  *
- * <p>Once the loss of entries is accepted, a truncated replica takes part in the unclean election
- * instead.
+ * <p>Once the loss of entries is accepted, the readable part of the replica takes part in the
+ * unclean election instead.
  */
 public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
@@ -105,7 +105,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
         return quarantine();
       } else if (state.get().status() == ChunkState.Status.UNCLEAN
           && state.get().nodes().contains(node.store().node())
-          && node.health().isTruncated(chunk)) {
+          && node.health().hasLostEvents(chunk)) {
         host.tell(new ReplicaHost.Step(acceptLoss));
         return Behaviors.stopped();
       } else if (++polls == 2) {

@@ -73,7 +73,13 @@ record ReplicaClaims(
   private void open(ChunkId chunk, ClaimReplica command, boolean mayCreate) {
     Protocol.Claim claim = command.claim();
     Replica.Claim forwarded = new Replica.Claim(claim, mayCreate, command.replyTo());
-    if (replicas.state(chunk) != ReplicaLifecycle.ABSENT) {
+    if (node.health().hasLostEvents(chunk)
+        && node.metadata()
+            .find(chunk)
+            .filter(it -> it.status() == ChunkState.Status.ACTIVE)
+            .isPresent()) {
+      refuse(command, new Protocol.ReplicaDamaged(claim.epoch()));
+    } else if (replicas.state(chunk) != ReplicaLifecycle.ABSENT) {
       node.published()
           .replicaOf(chunk)
           .filter(local -> !local.replica().equals(claim.replica()))

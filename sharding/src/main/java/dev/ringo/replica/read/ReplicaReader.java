@@ -147,7 +147,10 @@ public final class ReplicaReader {
     UNSORTED,
     /** An entry is damaged, and no reachable replica can repair it. */
     @CodecTag(7)
-    LOST
+    LOST,
+    /** No in-sync replica can be recovered from its files. */
+    @CodecTag(8)
+    UNRECOVERABLE
   }
 
   /**

@@ -79,15 +79,16 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
   }
 
   /**
-   * Makes a stopped replica continue from its truncated file. A domain's index and snapshots refer
-   * to the lost entries, whereas a table's snapshot has its own.
+   * Makes a stopped replica continue from the readable part of its file. A domain's index and
+   * snapshots refer to the lost entries, whereas a table's snapshot has its own.
    */
   public CompletionStage<Void> acceptLoss(
-      ActorSystem<?> system, String persistenceId, boolean isTable) {
+      ActorSystem<?> system, String persistenceId, boolean isTable, String quarantine) {
     return isTable
-        ? FileJournal.acceptLoss(system, persistenceId)
+        ? FileJournal.acceptLoss(system, persistenceId, isTable, quarantine)
         : deleteDerivedFiles(system, persistenceId)
-            .thenCompose(done -> FileJournal.acceptLoss(system, persistenceId));
+            .thenCompose(
+                done -> FileJournal.acceptLoss(system, persistenceId, isTable, quarantine));
   }
 
   /** Deletes the index and the snapshots of a domain's replica on disk. */

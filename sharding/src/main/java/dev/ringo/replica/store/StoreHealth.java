@@ -81,7 +81,7 @@ public final class StoreHealth {
   /** The number of times in a row that each unread replica has failed to recover. */
   private final Map<ChunkId, Integer> failedRecoveries = new ConcurrentHashMap<>();
 
-  private final Set<ChunkId> truncated = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkId> withLostEvents = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> listed = new CompletableFuture<>();
 
   /** A single failure may be due to an index, which is then rebuilt. */
@@ -141,11 +141,11 @@ public final class StoreHealth {
     }
   }
 
-  public void onRecoveryFailed(ChunkId chunk, boolean isTruncated) {
-    if (isTruncated) {
-      truncated.add(chunk);
+  public void onRecoveryFailed(ChunkId chunk, boolean hasLostEvents) {
+    if (hasLostEvents) {
+      withLostEvents.add(chunk);
     } else {
-      truncated.remove(chunk);
+      withLostEvents.remove(chunk);
     }
     unread.add(chunk);
     failedRecoveries.merge(chunk, 1, Integer::sum);
@@ -153,12 +153,12 @@ public final class StoreHealth {
 
   public void onRecovered(ChunkId chunk) {
     failedRecoveries.remove(chunk);
-    truncated.remove(chunk);
+    withLostEvents.remove(chunk);
   }
 
-  /** Whether a replica's last recovery failed with a file that is shorter or older than it was. */
-  public boolean isTruncated(ChunkId chunk) {
-    return truncated.contains(chunk);
+  /** Whether a replica {@link #cannotRecover} because its files are damaged or have lost writes. */
+  public boolean hasLostEvents(ChunkId chunk) {
+    return withLostEvents.contains(chunk) && cannotRecover(chunk);
   }
 
   /** Whether the recovery of a chunk's replica keeps failing. */

@@ -177,6 +177,10 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       case NO_SUCH_DOMAIN -> read.number() > 0 ? ifRemoved() : failed(Failure.NO_SUCH_DOMAIN);
       case BUSY -> failed(Failure.busy("domain"));
       case NO_REPLICA -> noReplica();
+      case UNRECOVERABLE ->
+          read.options().allowsPartial()
+              ? Optional.of(ChunkRead.unknown(read, chunks.of(read.domain())))
+              : failed(Failure.UNRECOVERABLE);
       case UNAVAILABLE, UNSORTED -> Optional.empty();
       case LOST -> failed(damage());
       case DAMAGED -> {

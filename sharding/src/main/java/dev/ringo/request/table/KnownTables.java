@@ -111,9 +111,18 @@ final class KnownTables {
             });
   }
 
-  /** Whether a partition's reply means that its table was deleted. */
-  boolean isDeleted(ReadStatus status, DomainName internalName) {
-    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeleted(internalName);
+  /** Whether a partition's reply ends the retries. */
+  boolean isFinal(ReadStatus status, DomainName internalName) {
+    return status == ReadStatus.OK
+        || status == ReadStatus.UNRECOVERABLE
+        || (status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeleted(internalName));
+  }
+
+  /** Returns the failure for a refusal that {@link #isFinal}. */
+  ReadException failed(ReadStatus refusal) {
+    return refusal == ReadStatus.UNRECOVERABLE
+        ? new ReadException(Failure.UNRECOVERABLE)
+        : failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
   }
 
   /** Returns the failure of a read, with the missing nodes. */

@@ -74,6 +74,8 @@ class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
       }
       if (isBusy) {
         fail(read, Failure.busy("partition"));
+      } else if (reply.status() == ReadStatus.UNRECOVERABLE) {
+        fail(read, Failure.UNRECOVERABLE);
       } else if (isDeleted) {
         fail(read, Failure.NO_SUCH_DOMAIN);
       } else if (i < reply.values().size()) {

@@ -214,9 +214,8 @@ public final class TableClient {
                     message,
                     page ->
                         previous.isPresent()
-                            || page.status() == ReadStatus.OK
                             || page.status() == ReadStatus.BUSY
-                            || tables.isDeleted(page.status(), table.table()))
+                            || tables.isFinal(page.status(), table.table()))
                 .thenApply(this::requireOk));
   }
 
@@ -243,7 +242,7 @@ public final class TableClient {
       case OK -> page.get();
       case BUSY ->
           throw tables.failed(Reason.BUSY, "too many scans are in progress: try again later");
-      case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+      case NO_SUCH_DOMAIN, UNRECOVERABLE -> throw tables.failed(page.get().status());
       case NO_REPLICA, UNAVAILABLE, DAMAGED, LOST, UNSORTED ->
           throw tables.failed(
               Reason.UNAVAILABLE,
@@ -289,18 +288,16 @@ public final class TableClient {
                             table.bytesPerPartition(),
                             requestId,
                             messenger.replyTo())),
-                reply ->
-                    reply.status() == ReadStatus.OK
-                        || tables.isDeleted(reply.status(), table.table()));
+                reply -> tables.isFinal(reply.status(), table.table()));
     return asked.thenApply(
         response -> {
           ReadReply reply =
               response.orElseThrow(
                   () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
-          if (reply.status() != ReadStatus.OK && !tables.isDeleted(reply.status(), table.table())) {
+          if (!tables.isFinal(reply.status(), table.table())) {
             throw new ReadException(Failure.NO_MAJORITY);
           } else if (reply.status() != ReadStatus.OK) {
-            throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+            throw tables.failed(reply.status());
           }
           return KeyPage.of(reply);
         });
@@ -328,8 +325,7 @@ public final class TableClient {
                     0,
                     requestId,
                     messenger.replyTo())),
-        reply ->
-            reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()));
+        reply -> tables.isFinal(reply.status(), table.table()));
   }
 
   /** Sets or deletes a key if the condition holds; see {@link TableWrite}. */

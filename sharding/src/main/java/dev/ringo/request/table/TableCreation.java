@@ -13,6 +13,7 @@ import dev.ringo.model.CreateTableResult.TableExists;
 import dev.ringo.model.CreateTableResult.TableNotCreated;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.ReadException;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.Deadlines;
@@ -52,7 +53,7 @@ record TableCreation(
     return find(requests, ChunkId.of(0, name), deadlineNanos);
   }
 
-  /** Looks for a chunk. */
+  /** Looks for a chunk. Fails with a {@link ReadException} if it is unrecoverable. */
   static CompletionStage<Found> find(RequestSender requests, ChunkId chunk, long deadlineNanos) {
 
     return requests
@@ -60,8 +61,18 @@ record TableCreation(
             deadlineNanos,
             (number, messenger) ->
                 messenger.toOwner(new GetTableInfo(number, chunk, messenger.replyTo())),
-            reply -> reply.refused().map(PutStatus.NO_SUCH_DOMAIN::equals).orElse(true))
-        .thenApply(reply -> new Found(reply.flatMap(TableFound::info), reply.isPresent()));
+            reply ->
+                reply
+                    .refused()
+                    .map(it -> it == PutStatus.NO_SUCH_DOMAIN || it == PutStatus.UNRECOVERABLE)
+                    .orElse(true))
+        .thenApply(
+            reply -> {
+              if (reply.flatMap(TableFound::refused).equals(Optional.of(PutStatus.UNRECOVERABLE))) {
+                throw new ReadException(Failure.UNRECOVERABLE);
+              }
+              return new Found(reply.flatMap(TableFound::info), reply.isPresent());
+            });
   }
 
   /** Starts the creation, after a sync of the catalog. */

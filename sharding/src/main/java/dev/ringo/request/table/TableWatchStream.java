@@ -237,7 +237,7 @@ public record TableWatchStream(Partitions partitions, TableClient client, Durati
     }
     TableWatchReply reply = response.get();
     if (reply.status() != ReadStatus.OK) {
-      throw client.tables().failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+      throw client.tables().failed(reply.status());
     }
     if (!reply.isReset() && reply.position().known() < step.from().known()) {
       throw new ReadException(

@@ -78,6 +78,7 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
       case FORGOTTEN -> onIdTooOld(write);
       case BUSY -> onNoCapacity(write, Failure.busy("partition"));
       case FULL -> onFull(write);
+      case UNRECOVERABLE -> refuse(write, Failure.UNRECOVERABLE);
       // The partitions were created before the table existed.
       case NO_SUCH_TABLE, NO_REPLICA -> onNoReplica(write, table);
       case UNAVAILABLE, DAMAGED -> retryLater();

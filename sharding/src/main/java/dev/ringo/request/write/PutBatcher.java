@@ -233,6 +233,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
                   "more puts with idempotency keys arrive than ringo.domain.idempotency-keys"
                       + " allows"));
       case FULL -> onFull(put);
+      case UNRECOVERABLE -> refuse(put, Failure.UNRECOVERABLE);
       case NO_REPLICA -> onNoReplica(put, key.domain());
     };
   }

@@ -294,6 +294,7 @@ public final class Puts {
     return switch (transfer.get()) {
       case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
       case NO_REPLICA -> Failure.NO_REPLICA;
+      case UNRECOVERABLE -> Failure.UNRECOVERABLE;
       case BUSY -> Failure.busy("domain");
       case FULL ->
           new Failure(

@@ -6,16 +6,20 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.model.CreateOptions;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
 import dev.ringo.model.FetchResult;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
+import dev.ringo.model.SizeResult;
 import dev.ringo.model.TableOptions;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.WriteResult;
@@ -33,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -200,6 +205,108 @@ final class OfflineChunksTest {
     }
   }
 
+  @Test
+  void requestsToAnUnrecoverableChunkFailAtOnceUntilItsLossIsAccepted() throws Exception {
+    try (cluster) {
+      NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+      cluster.join(node);
+      DomainName middle = cluster.create("middle", CreateOptions.within(AWAIT_TIMEOUT));
+      DomainName start = cluster.create("start", CreateOptions.within(AWAIT_TIMEOUT));
+      DomainName event = DomainName.of("event");
+      DomainName snapshot = DomainName.of("snapshot");
+      List<DomainName> domains = List.of(middle, start);
+      List<DomainName> tables = List.of(event, snapshot);
+      List<String> keys = List.of("rotten", "first", "second", "third");
+      for (DomainName name : tables) {
+        Table<byte[], byte[]> table = cluster.table(0, name);
+        await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1)));
+        while (snapshotsIn(partition(node, name)).isEmpty()) {
+          await(table.put(bytes("large"), new byte[100_000]));
+        }
+        for (String key : keys) {
+          await(table.put(bytes(key), bytes("v")));
+        }
+      }
+      for (String key : keys) {
+        put(middle, key);
+        put(start, key);
+      }
+      cluster.crash(1);
+      Path data = ChunkFile.of(node.path(), middle, 0).resolve("data");
+      Path headless = ChunkFile.of(node.path(), start, 0).resolve("data");
+      Path events = partition(node, event).resolve("data");
+      ReplicaOnDisk.zero(data, offsetOf("rotten", data), offsetOf("rotten", data) + 4);
+      ReplicaOnDisk.zero(data, offsetOf("second", data), offsetOf("third", data));
+      ReplicaOnDisk.zero(headless, 0, offsetOf("second", headless));
+      ReplicaOnDisk.zero(events, offsetOf("second", events), offsetOf("second", events) + 4);
+      ReplicaOnDisk.zero(snapshotsIn(partition(node, snapshot)).get(0), 0, 4096);
+      Files.deleteIfExists(data.resolveSibling("heads"));
+      Files.deleteIfExists(headless.resolveSibling("heads"));
+      byte[] damaged = Files.readAllBytes(data);
+      restartWithoutCommitLog(node, 4);
+
+      assertThat(awaitHealth(it -> true).advice().orElseThrow().command()).contains("accept-loss");
+      RingoClient client = cluster.client(1);
+      GetOptions options = GetOptions.within(AWAIT_TIMEOUT);
+      for (DomainName domain : domains) {
+        assertUnrecoverable(client.get(domain, bytes("first"), options));
+        assertUnrecoverable(client.keys(domain, new byte[0], new byte[0], 9, options));
+        for (int size : List.of(1, 300_000)) {
+          assertUnrecoverable(
+              client.put(
+                  domain, bytes("refused"), new byte[size], PutOptions.within(AWAIT_TIMEOUT)));
+        }
+        assertThat(await(client.acceptLoss(domain, AWAIT_TIMEOUT))).isOne();
+      }
+      for (DomainName name : tables) {
+        Table<byte[], byte[]> table = cluster.table(1, name);
+        assertUnrecoverable(table.fetch(bytes("first")));
+        assertUnrecoverable(table.put(bytes("refused"), bytes("v")));
+        assertUnrecoverable(table.size());
+        assertThat(await(client.acceptLoss(name, AWAIT_TIMEOUT))).isOne();
+      }
+      awaitHealth(it -> it.missing() + it.incomplete() == 0);
+      put(middle, "later");
+      put(start, "later");
+      for (DomainName name : tables) {
+        await(cluster.table(1, name).put(bytes("later"), bytes("v")));
+      }
+      cluster.crash(1);
+      cluster.join(node);
+
+      assertThat(values(middle, "first")).hasSize(1);
+      assertThat(values(start, "first")).isEmpty();
+      assertThat(values(start, "refused")).isEmpty();
+      assertThat(values(start, "later")).hasSize(1);
+      assertThat(await(cluster.table(1, event).size()))
+          .as("large, rotten, first and later")
+          .isEqualTo(new SizeResult.Size(4));
+      assertThat(await(cluster.table(1, snapshot).size())).isEqualTo(new SizeResult.Size(1));
+      try (var kept =
+          Files.newDirectoryStream(node.path(), "damaged." + ChunkId.of(0, middle) + "*")) {
+        assertThat(kept.iterator().next().resolve("data")).hasBinaryContent(damaged);
+      }
+    }
+  }
+
+  private static void assertUnrecoverable(CompletionStage<?> request) throws Exception {
+    assertThat(((FailedResult) await(request)).failure()).isEqualTo(Failure.UNRECOVERABLE);
+  }
+
+  private static Path partition(NodeDirectory node, DomainName table) {
+    return node.path().resolve(ChunkId.TABLE_PREFIX + ChunkId.of(0, table));
+  }
+
+  private static List<Path> snapshotsIn(Path replica) throws Exception {
+    try (Stream<Path> files = Files.list(replica)) {
+      return files.filter(it -> it.getFileName().toString().matches("snapshot[-0-9]+")).toList();
+    }
+  }
+
+  private static int offsetOf(String key, Path file) throws Exception {
+    return Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(key);
+  }
+
   /** Cuts replicas in the middle of a key's entry, and waits until their chunks are offline. */
   private void restartTruncated(NodeDirectory node, String key, Path... replicas) throws Exception {
     cluster.crash(1);
@@ -210,11 +317,15 @@ final class OfflineChunksTest {
           text.substring(0, text.indexOf(key)),
           StandardCharsets.ISO_8859_1);
     }
+    restartWithoutCommitLog(node, replicas.length);
+  }
+
+  private void restartWithoutCommitLog(NodeDirectory node, int offline) throws Exception {
     // A busy node has overwritten these records.
     Files.delete(node.path().resolve("commit-0"));
     Files.delete(node.path().resolve("commit-1"));
     cluster.join(node);
-    awaitHealth(it -> it.unavailable() == replicas.length);
+    awaitHealth(it -> it.unavailable() == offline);
   }
 
   private DomainName createOnLastThreeNodes(String prefix) throws Exception {

@@ -159,6 +159,9 @@ final class GoldenSamples {
     samples.put(
         "claim-gone", new Replica.ClaimReply(new Protocol.ReplicaGone(EPOCH), ref.narrow()));
     samples.put(
+        "claim-damaged", new Replica.ClaimReply(new Protocol.ReplicaDamaged(EPOCH), ref.narrow()));
+    samples.put("read-unrecoverable", readReply(ReplicaReader.ReadStatus.UNRECOVERABLE));
+    samples.put(
         "append",
         new Replica.Append(
             new Protocol.Append(EPOCH, POSITION, List.of(BATCH), 2, 1), ref.narrow()));
@@ -241,7 +244,8 @@ final class GoldenSamples {
       PutStatus.UNAVAILABLE,
       PutStatus.NO_REPLICA,
       PutStatus.IDEMPOTENCY_KEY_REUSED,
-      PutStatus.ID_TAKEN_BY_IDENTICAL
+      PutStatus.ID_TAKEN_BY_IDENTICAL,
+      PutStatus.UNRECOVERABLE
     };
     samples.put("put-reply", new PutReply(1, OWNER, statuses, new long[] {2, 3}, 4, 5));
     addEach(
@@ -362,7 +366,8 @@ final class GoldenSamples {
       TableStatus.ID_TAKEN,
       TableStatus.DAMAGED,
       TableStatus.UNAVAILABLE,
-      TableStatus.NO_REPLICA
+      TableStatus.NO_REPLICA,
+      TableStatus.UNRECOVERABLE
     };
     samples.put("table-write", new TableWrite(1, CHUNK, FRAME, new long[] {-1, 2}, ref.narrow()));
     samples.put(

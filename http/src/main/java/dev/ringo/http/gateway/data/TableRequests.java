@@ -145,7 +145,8 @@ public final class TableRequests {
     }
     boolean isUnavailable =
         failed.failure().reason() == Reason.TIMEOUT
-            || failed.failure().reason() == Reason.UNAVAILABLE;
+            || failed.failure().reason() == Reason.UNAVAILABLE
+            || failed.failure().reason() == Reason.DAMAGED;
     if (isUnavailable && !health.missingNodes().isEmpty()) {
       return Optional.of(NODES_ARE_MISSING);
     }

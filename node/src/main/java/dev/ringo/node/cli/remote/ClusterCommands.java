@@ -328,7 +328,7 @@ public final class ClusterCommands {
   @Command(
       name = "accept-loss",
       description =
-          "Makes an unavailable domain or table continue from replicas that are out of sync. Without --yes it only reports what may be lost.",
+          "Makes an unavailable domain or table continue from replicas that are out of sync or damaged. Without --yes it only reports what may be lost.",
       footer = {"  ringo status", "  ringo accept-loss archive --yes"})
   static void acceptLoss(
       @Mixin GatewayClient gateway,
@@ -353,7 +353,8 @@ public final class ClusterCommands {
       throw CommandFailure.failed("'ringo status' does not list " + name + " as unavailable");
     }
     System.out.println(
-        name + " would lose the writes that its remaining replicas have missed. This is final.");
+        name
+            + " would lose the writes that its remaining replicas have missed, or hold after a damaged range. This is final.");
     printNames("To lose nothing, bring back", health.losses().awaitedNodes());
     System.out.println("Nothing has been changed. Add --yes to accept the loss.");
   }
