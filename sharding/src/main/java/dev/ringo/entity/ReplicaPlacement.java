@@ -109,6 +109,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   /** Records that a transfer has advanced or is throttled. A move keeps its permit meanwhile. */
   void onTransferProgress() {
+    throttle.steps().increment();
     keepAlive();
     if (isMoving) {
       moves.advance(id, 1, now());

@@ -21,6 +21,13 @@ public record Advice(String works, String todo, String command, String page) {
   static final Advice WAIT =
       new Advice(ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "run/monitor");
 
+  static final Advice UNBLOCK =
+      new Advice(
+          ALL,
+          "Look for a node that is nearly full or has damaged data, and for errors in the nodes' logs.",
+          "./ringo ring",
+          "run/monitor");
+
   static final Advice REPLACE_DISK =
       new Advice(
           ALL,

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 
 /**
  * Running totals over the states of one node's replicas. A refresh visits only the replicas that
@@ -42,6 +43,8 @@ final class HealthAggregator {
   private final RebuildMeter rebuild = new RebuildMeter();
   private final Map<DomainName, CountProgress> resizing = new HashMap<>();
   private final SizeTotals sizes;
+  private final StallDetector stalls = new StallDetector();
+  private RebuildProgress.Activity activity = RebuildProgress.Activity.IDLE;
   private Topology topology = new Topology(Ring.of(Map.of(), 1), Map.of());
   private long refreshedNanos;
   private long countsVersion;
@@ -75,7 +78,15 @@ final class HealthAggregator {
     }
     due.forEach(this::update);
     refreshedNanos = nowNanos;
-    rebuild.sample(nowNanos);
+    long tasks =
+        rebuild.sample(nowNanos).replicas()
+            + discrepancies.size()
+            + misplacedOwners()
+            + count(Flag.UNDER_REPLICATED)
+            + count(Flag.CATCHING_UP)
+            + count(Flag.LEAVING);
+    long copied = source.transferSteps() + catchingUp().mapToLong(CatchUpProgress::has).sum();
+    activity = stalls.sample(tasks, copied, !isSame || !source.delay().isZero(), nowNanos);
   }
 
   private void update(ChunkId chunk) {
@@ -202,7 +213,9 @@ final class HealthAggregator {
         disk,
         Map.of(),
         index,
-        rebuild.sample(refreshedNanos).with(CountProgress.sum(resizing.values().stream())),
+        rebuild
+            .sample(refreshedNanos)
+            .with(CountProgress.sum(resizing.values().stream()), activity, source.delay()),
         Optional.empty());
   }
 
@@ -210,6 +223,7 @@ final class HealthAggregator {
     return (int)
         discrepancies.keySet().stream()
             .filter(chunk -> !replicas.containsKey(chunk) && source.mayBeUnread(chunk))
+            .filter(chunk -> !source.cannotRecover(chunk))
             .count();
   }
 
@@ -222,10 +236,14 @@ final class HealthAggregator {
             .count();
   }
 
-  private List<CatchUpProgress> furthestBehind() {
+  private Stream<CatchUpProgress> catchingUp() {
     return unsettled.values().stream()
         .filter(health -> health.is(Flag.CATCHING_UP))
-        .map(ReplicaHealth::progress)
+        .map(ReplicaHealth::progress);
+  }
+
+  private List<CatchUpProgress> furthestBehind() {
+    return catchingUp()
         .sorted(Comparator.comparingLong(CatchUpProgress::behind).reversed())
         .limit(NodeHealth.MAX_MOVING)
         .toList();

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -108,6 +109,7 @@ public final class HealthHost {
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
   private final HealthAggregator totals;
+  private final Duration replaceAfter;
   private final Map<NodeId, Long> ownStore;
 
   private HealthHost(MemberServices member, LocalReplicaInventory local) {
@@ -116,6 +118,7 @@ public final class HealthHost {
     catalog = member.catalog();
     certificates = Certificates.of(member.config());
     store = local.health();
+    replaceAfter = member.config().getDuration("ringo.replication.replace-after");
     long storeId =
         Membership.storeOf(Cluster.get(member.system()).selfMember().getRoles()).orElse(0L);
     ownStore = Map.of(view.self().orElseThrow().id(), storeId);
@@ -243,6 +246,20 @@ public final class HealthHost {
     @Override
     public Set<ChunkId> owned() {
       return local.owned().chunks();
+    }
+
+    @Override
+    public long transferSteps() {
+      return local.throttle().steps().sum();
+    }
+
+    @Override
+    public Duration delay() {
+      return view.image().stores().stream()
+          .map(it -> view.absence(it.store().node(), it.store().store()))
+          .filter(absence -> !absence.isZero())
+          .map(replaceAfter::minus)
+          .reduce(view.untilSettled(), BinaryOperator.maxBy(Duration::compareTo));
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.monitoring;
 
+import static java.util.Comparator.naturalOrder;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,18 +15,33 @@ import java.util.Optional;
  * @param bytesPerSecond the rate at which replicas were completed in the last 30 seconds; 0 until
  *     there is enough progress to measure it
  * @param countChanges the first 20 changes of replica counts that are in progress
+ * @param delay the time for which some copies are still put off on purpose
  */
 public record RebuildProgress(
-    long replicas, long bytes, long bytesPerSecond, List<CountProgress> countChanges) {
+    long replicas,
+    long bytes,
+    long bytesPerSecond,
+    List<CountProgress> countChanges,
+    Activity activity,
+    Duration delay) {
+
+  /**
+   * Whether repairs and moves have advanced in the last minute. A cluster has its nodes' highest.
+   */
+  public enum Activity {
+    IDLE,
+    STALLED,
+    ACTIVE
+  }
 
   public static final RebuildProgress NONE = new RebuildProgress(0, 0, 0);
 
   public RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
-    this(replicas, bytes, bytesPerSecond, List.of());
+    this(replicas, bytes, bytesPerSecond, List.of(), Activity.ACTIVE, Duration.ZERO);
   }
 
-  RebuildProgress with(List<CountProgress> changes) {
-    return new RebuildProgress(replicas, bytes, bytesPerSecond, changes);
+  RebuildProgress with(List<CountProgress> changes, Activity current, Duration remaining) {
+    return new RebuildProgress(replicas, bytes, bytesPerSecond, changes, current, remaining);
   }
 
   /** Returns the time left at the current rate; empty if there is no progress. */
@@ -47,6 +64,8 @@ public record RebuildProgress(
         shares.stream().mapToLong(RebuildProgress::replicas).sum(),
         bytes,
         2 * measuredBytes >= bytes ? rate : 0,
-        CountProgress.sum(shares.stream().flatMap(share -> share.countChanges.stream())));
+        CountProgress.sum(shares.stream().flatMap(share -> share.countChanges.stream())),
+        shares.stream().map(RebuildProgress::activity).max(naturalOrder()).orElse(Activity.IDLE),
+        shares.stream().map(RebuildProgress::delay).max(naturalOrder()).orElse(Duration.ZERO));
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.monitoring.ClusterHealth.State;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,6 +19,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   static Verdict on(ClusterHealth health) {
     Verdict verdict =
         worst(health)
+            .withDelay(health)
             .withRetired(health.outage().retired())
             .withSingleDisk(health)
             .withCertificate(health.certificate())
@@ -30,6 +32,24 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.state(),
         verdict.advice().orElseGet(() -> Advice.restart(health)),
         verdict.summary() + " Missing: " + names(health.missingNodes()));
+  }
+
+  private Verdict withDelay(ClusterHealth health) {
+    Duration delay = health.rebuild().delay();
+    boolean isMove = health.missingNodes().isEmpty();
+    long waiting =
+        isMove ? health.leaving() + health.misplacedOwners() : health.rebuild().replicas();
+    String note =
+        isMove
+            ? " Rebalancing starts in %s s."
+            : " The rebuild waits up to %s s more for missing nodes to return.";
+    return delay.isZero() || waiting == 0 || state.compareTo(State.SOME_UNAVAILABLE) >= 0
+        ? this
+        : new Verdict(state, advice, summary + note.formatted(delay.toSeconds() + 1));
+  }
+
+  private static boolean isStalled(ClusterHealth health) {
+    return health.rebuild().activity() == RebuildProgress.Activity.STALLED;
   }
 
   private Verdict withRetired(List<Outage.RetiredStore> retired) {
@@ -140,6 +160,13 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           State.UNDER_REPLICATED,
           Advice.restart(health),
           unresponsive + (health.incomplete() > 0 ? "; " + underReplicated + "." : "."));
+    } else if (health.incomplete() > 0
+        && isStalled(health)
+        && health.nodes() >= health.targetReplicas()) {
+      return new Verdict(
+          State.UNDER_REPLICATED,
+          health.missingNodes().isEmpty() ? Advice.UNBLOCK : Advice.restart(health),
+          underReplicated + ", and the rebuild has stalled.");
     } else if (health.incomplete() > 0) {
       String detail =
           health.nodes() < health.targetReplicas()
@@ -175,7 +202,10 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   /** Describes the current activity of a healthy cluster. */
   private static String healthySummary(ClusterHealth health) {
     String entries = "with " + count(health.behind(), "entry", "entries") + " to go.";
-    if (health.leaving() + health.misplacedOwners() > 0) {
+    if (isStalled(health)
+        && health.leaving() + health.misplacedOwners() + health.catchingUp() > 0) {
+      return "All data is fully replicated, but moving it has stalled. " + Advice.UNBLOCK.todo();
+    } else if (health.leaving() + health.misplacedOwners() > 0) {
       return "Data is moving: %s and %s are on their way to other nodes%s"
           .formatted(
               count(health.leaving(), "replica", "replicas"),

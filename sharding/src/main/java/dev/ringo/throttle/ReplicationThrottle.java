@@ -3,6 +3,7 @@ package dev.ringo.throttle;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The rate limiter for all bytes that a node has copied for repair and rebalancing. Times are those
@@ -40,6 +41,7 @@ public final class ReplicationThrottle {
 
   private final RateLimit catchUp;
   private final RateLimit rebalance;
+  private final LongAdder steps = new LongAdder();
   private volatile long urgentUntil = System.nanoTime();
 
   /** Creates a throttle. A rate of 0 is unlimited. */
@@ -54,6 +56,11 @@ public final class ReplicationThrottle {
     return new ReplicationThrottle(
         replication.getBytes("catch-up-bytes-per-second"),
         replication.getBytes("rebalance-bytes-per-second"));
+  }
+
+  /** Returns the count of the steps of transfers that have advanced or were throttled. */
+  public LongAdder steps() {
+    return steps;
   }
 
   public long catchUpBytesPerSecond() {

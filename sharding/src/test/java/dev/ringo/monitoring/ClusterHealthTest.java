@@ -6,6 +6,7 @@ import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.RebuildProgress.Activity;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.store.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
@@ -13,6 +14,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.StoreId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +148,48 @@ final class ClusterHealthTest {
         health(chunks(1, 0, 1, 0), IDLE, IDLE, IDLE),
         State.UNDER_REPLICATED,
         "1 chunk is under-replicated.");
+  }
+
+  private static NodeHealth copying(Activity activity, long delayMillis) {
+    return new NodeHealth(
+        List.of(),
+        1,
+        1,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        DISK,
+        Map.of(),
+        IndexProgress.NONE,
+        new RebuildProgress(1, 1, 0, List.of(), activity, Duration.ofMillis(delayMillis)),
+        Optional.empty());
+  }
+
+  @Test
+  void waitingIsAdvisedOnlyWhileANodeAdvances() {
+    NodeHealth stalled = copying(Activity.STALLED, 0);
+    NodeHealth idle = copying(Activity.IDLE, 0);
+    ClusterHealth health = health(chunks(1, 0, 1, 0), stalled, idle, idle);
+    says(
+        health,
+        State.UNDER_REPLICATED,
+        "1 chunk is under-replicated, and the rebuild has stalled.");
+    assertThat(health.advice()).contains(Advice.UNBLOCK);
+    assertThat(health(stalled, idle).summary()).contains("moving it has stalled");
+    assertThat(health(chunks(1, 0, 1, 0), stalled, idle, copying(Activity.ACTIVE, 0)).advice())
+        .contains(Advice.WAIT);
+  }
+
+  @Test
+  void aDeliberateDelayIsCountedDown() {
+    NodeHealth delayed = copying(Activity.ACTIVE, 7_500);
+    assertThat(health(delayed, IDLE).summary()).endsWith("Rebalancing starts in 8 s.");
+    List<MemberReport> members = List.of(member(0, true, Optional.of(delayed)));
+    assertThat(
+            health(chunks(1, 0, 1, 0), members, List.of(new MissingNode("b", Instant.EPOCH)))
+                .summary())
+        .contains("The rebuild waits up to 8 s more");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.RebuildProgress.Activity;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
@@ -109,6 +110,8 @@ final class HealthAggregatorTest {
     final Ring ring;
     int visits;
     long seconds;
+    long transferSteps;
+    Duration delay = Duration.ZERO;
 
     Node(Ring ring, int number) {
       this.ring = ring;
@@ -168,6 +171,21 @@ final class HealthAggregatorTest {
     @Override
     public Set<ChunkId> owned() {
       return Set.of();
+    }
+
+    @Override
+    public long transferSteps() {
+      return transferSteps;
+    }
+
+    @Override
+    public Duration delay() {
+      return delay;
+    }
+
+    Activity activityAfter(long elapsedSeconds) {
+      seconds += elapsedSeconds;
+      return health().rebuild().activity();
     }
   }
 
@@ -304,6 +322,9 @@ final class HealthAggregatorTest {
       changeAtRandom(node, random);
       node.seconds += 60;
       Node recount = new Node(ring, 2);
+      // Only a node with a history can stall, and not during a delay.
+      node.delay = Duration.ofSeconds(1);
+      recount.delay = node.delay;
       node.replicas.values().forEach(recount::put);
       recount.unread.addAll(node.unread);
       recount.expired.addAll(node.expired);
@@ -340,6 +361,29 @@ final class HealthAggregatorTest {
     if (!set.remove(element)) {
       set.add(element);
     }
+  }
+
+  @Test
+  void aRebuildHasStalledAfterAMinuteWithoutProgressOrDelay() {
+    Node node = withChunks(1, List.of(1, 2));
+    node.delay = Duration.ofSeconds(1);
+    node.health();
+    assertThat(node.activityAfter(300)).isEqualTo(Activity.ACTIVE);
+    node.delay = Duration.ZERO;
+    assertThat(node.activityAfter(59)).isEqualTo(Activity.ACTIVE);
+    assertThat(node.activityAfter(1)).isEqualTo(Activity.STALLED);
+    node.transferSteps++;
+    assertThat(node.activityAfter(60)).isEqualTo(Activity.ACTIVE);
+    node.put(replica(chunk("d"), 1, List.of(1, 2), 2, 2, false));
+    assertThat(node.activityAfter(60)).as("a put is no progress").isEqualTo(Activity.STALLED);
+    node.put(replica(chunk("d"), 1, List.of(1, 2, 3), 2, 2, false));
+    assertThat(node.activityAfter(60)).isEqualTo(Activity.ACTIVE);
+    assertThat(node.activityAfter(60)).isEqualTo(Activity.IDLE);
+    for (int last = 1; last < 3; last++) {
+      node.put(replica(chunk("e"), 1, List.of(2, 3), last, 9, false));
+      assertThat(node.activityAfter(60)).as("a learner advances").isEqualTo(Activity.ACTIVE);
+    }
+    assertThat(node.activityAfter(60)).isEqualTo(Activity.STALLED);
   }
 
   @Test

@@ -212,7 +212,12 @@ public final class ClusterView {
 
   /** Whether no node has joined recently, so that replicas may be rebalanced. */
   public boolean isSettled() {
-    return System.nanoTime() - joinedNanos > rebalanceDelay.toNanos();
+    return untilSettled().isZero();
+  }
+
+  public Duration untilSettled() {
+    return Duration.ofNanos(
+        Math.max(0, rebalanceDelay.toNanos() - (System.nanoTime() - joinedNanos)));
   }
 
   /**

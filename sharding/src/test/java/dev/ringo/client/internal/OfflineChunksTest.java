@@ -100,6 +100,7 @@ final class OfflineChunksTest {
       assertThat(health.state()).isEqualTo(ClusterHealth.State.SOME_UNAVAILABLE);
       assertThat(health.outage().domains()).containsExactly(accepted, awaited, unreadable);
       assertThat(health.outage().awaitedNodes()).isEqualTo(lost);
+      assertThat(health.rebuild().delay()).isBetween(Duration.ofMinutes(1), Duration.ofMinutes(5));
       // The client may not have reached the new leader of the metadata log yet.
       assertThat(
               Awaitility.await()
