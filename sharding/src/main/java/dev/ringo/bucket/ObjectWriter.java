@@ -109,7 +109,7 @@ record ObjectWriter(
 
   /** Returns the current version with content, if it meets the caller's condition. */
   CompletionStage<Optional<ObjectVersion>> checkCurrent() {
-    return log.current(bucket, key)
+    return log.head(bucket, key, Optional.empty())
         .thenApply(
             found -> {
               Optional<ObjectVersion> current =

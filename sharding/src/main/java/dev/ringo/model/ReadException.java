@@ -2,7 +2,10 @@ package dev.ringo.model;
 
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Fails a stream of values or entries, so that a partial result is not mistaken for a complete one.
@@ -33,5 +36,15 @@ public final class ReadException extends RuntimeException {
     return cause instanceof ReadException failed
         ? failed.failure()
         : new Failure(Failure.Reason.UNAVAILABLE, cause.toString());
+  }
+
+  /** Returns the result of a read or, if it has met a damaged value, of one that needs no value. */
+  public static <T> CompletionStage<T> unlessDamaged(
+      CompletionStage<T> read, Supplier<CompletionStage<T>> withoutValues) {
+    return read.exceptionallyCompose(
+        thrown ->
+            failureOf(thrown).equals(Failure.KEY_DAMAGED)
+                ? withoutValues.get()
+                : CompletableFuture.failedStage(thrown));
   }
 }

@@ -49,6 +49,7 @@ public final class ReplicaServices {
             lookups::serve,
             readable,
             node.metadata()::find,
+            node.health()::hasLostEvents,
             isOnDisk ? DISK_READERS : 0),
         ReplicaReader.NAME,
         Props.empty());

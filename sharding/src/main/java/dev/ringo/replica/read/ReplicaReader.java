@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The actor that serves all read-only requests to a node's replicas: reads, fetches, and epoch
@@ -227,6 +228,7 @@ public final class ReplicaReader {
 
   private final Function<ChunkId, PublishedReplica> published;
   private final Function<ChunkId, Optional<ChunkState>> registeredState;
+  private final Predicate<ChunkId> hasLostEvents;
   private final MemberServices member;
   private final ErasedKeys erased;
   private final Consumer<LookupRequest> lookups;
@@ -242,9 +244,11 @@ public final class ReplicaReader {
       Consumer<LookupRequest> lookups,
       Function<ChunkId, PublishedReplica> published,
       Function<ChunkId, Optional<ChunkState>> registeredState,
+      Predicate<ChunkId> hasLostEvents,
       ActorContext<Command> context) {
     this.registeredState = registeredState;
     this.published = published;
+    this.hasLostEvents = hasLostEvents;
     this.member = member;
     this.erased = erased;
     this.lookups = lookups;
@@ -270,11 +274,13 @@ public final class ReplicaReader {
       Consumer<LookupRequest> lookups,
       Function<ChunkId, PublishedReplica> published,
       Function<ChunkId, Optional<ChunkState>> registeredState,
+      Predicate<ChunkId> hasLostEvents,
       int workers) {
     return Behaviors.setup(
         context -> {
           ReplicaReader reader =
-              new ReplicaReader(member, erased, lookups, published, registeredState, context);
+              new ReplicaReader(
+                  member, erased, lookups, published, registeredState, hasLostEvents, context);
           Behavior<Command> worker = supervised(reader.worker());
           ActorRef<Command> pool =
               workers == 0
@@ -483,6 +489,9 @@ public final class ReplicaReader {
       member
           .transport()
           .tellBulk(fetch.replyTo(), new Fetched(fetch.request(), batches(replica, fetch)));
+    } else if (hasLostEvents.test(fetch.chunk())) {
+      // Unlike a replica that is still loading, this one must not be waited for.
+      tell(fetch.replyTo(), new Fetched(fetch.request(), List.of()));
     }
     return Behaviors.same();
   }

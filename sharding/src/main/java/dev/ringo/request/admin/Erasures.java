@@ -169,12 +169,12 @@ public record Erasures(
     Failure missing =
         new Failure(Failure.Reason.NO_SUCH_VERSION, "the key has no version " + version);
     return reads
-        .getVersion(
-            newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)).raw())
-        .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
+        .objects()
+        .within(remaining(deadline))
+        .findEntry(newest.domain(), target.key(), version)
         .thenCompose(
             found ->
-                found.values().stream().anyMatch(Erasures::hasContent)
+                found.filter(it -> it.kind().hasContent()).isPresent()
                     ? completedFuture(1)
                     : CommittedErasures.read(log(), remaining(deadline))
                         .thenApply(

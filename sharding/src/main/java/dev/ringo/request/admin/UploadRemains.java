@@ -44,11 +44,10 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
 
   /** If a version is a manifest, removes it, and returns the start and the parts of its upload. */
   CompletionStage<List<Target>> ofVersion(byte[] key, EntryId version) {
-    return log.find(bucket.name(), key, version)
+    return log.findEntry(bucket.name(), key, version)
         .thenCompose(
             found ->
                 found
-                    .map(ObjectLog::entryOf)
                     .filter(entry -> entry.kind() == EntryKind.MANIFEST)
                     .map(manifest -> ofManifest(key, manifest))
                     .orElse(completedFuture(List.of())));

@@ -59,6 +59,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -210,6 +211,24 @@ public final class ObjectLog {
   public CompletionStage<Optional<Value>> find(DomainName domain, byte[] key, EntryId id) {
     return page(() -> reads.getVersion(domain, key, id, options))
         .thenApply(page -> page.values().stream().findFirst());
+  }
+
+  /** Describes the entry of a key with an id, even if its value is damaged. */
+  public CompletionStage<Optional<ObjectEntry>> findEntry(
+      DomainName domain, byte[] key, EntryId id) {
+    List<ObjectEntry> heads = new ArrayList<>();
+    return ReadException.unlessDamaged(
+        find(domain, key, id).thenApply(found -> found.map(ObjectLog::entryOf)),
+        () ->
+            index(domain)
+                .forEach(
+                    KeySearch.all(key, EntryFilter.ANY, Positions.ALL, KeySearch.Detail.HEAD),
+                    head -> {
+                      if (head.summary().id() == id.value()) {
+                        heads.add(head.entry());
+                      }
+                    })
+                .thenApply(done -> heads.stream().findFirst()));
   }
 
   private CompletionStage<ValuesResult.Found<Value>> page(ValuesResult.Cursor cursor) {
@@ -365,6 +384,26 @@ public final class ObjectLog {
     return entry.kind() == EntryKind.DELETION && bucket.versioning() == Versioning.OFF
         ? completedFuture(Optional.empty())
         : read(bucket.name(), key, Optional.empty());
+  }
+
+  /**
+   * Returns a live version, by default the current one, even if its value is damaged. So the
+   * content of the result must not be used.
+   */
+  public CompletionStage<Optional<StoredObject>> head(
+      Bucket bucket, byte[] key, Optional<VersionId> id) {
+    return ReadException.unlessDamaged(
+        id.isPresent() ? read(bucket.name(), key, id) : current(bucket, key),
+        () ->
+            query(bucket.name(), key, history -> history.read(id))
+                .thenApply(
+                    found ->
+                        found.map(
+                            it ->
+                                new StoredObject(
+                                    it.version(),
+                                    Value.of(
+                                        it.head().scan(), bucket.name(), it.head().chunk())))));
   }
 
   /** Returns a live version of a key, which may be a delete marker. */

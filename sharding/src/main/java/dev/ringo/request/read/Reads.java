@@ -217,12 +217,13 @@ public final class Reads {
   }
 
   /** See {@link Gets#probe}. */
-  public CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
-    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, timeout);
+  public CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, GetOptions within) {
+    ReplyBudget budget =
+        new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, within.timeout());
     if (!budget.growTo(Gets.FIRST_BYTES)) {
       return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
     }
-    return completedFuture(GetOptions.within(timeout))
+    return completedFuture(within)
         .thenCompose(options -> gets.probe(internalName, key, options, budget))
         .whenComplete((outcome, error) -> budget.release());
   }

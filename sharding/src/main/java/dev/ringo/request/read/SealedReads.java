@@ -98,6 +98,10 @@ public record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor
         .thenComposeAsync(
             outcomes -> {
               for (int i = 0; i < chunks.size(); i++) {
+                if (i > 0 && outcomes.get(i).equals(new ChunkRead.Failed(Failure.KEY_DAMAGED))) {
+                  // The merge asks for this chunk again only if the answer depends on it.
+                  continue;
+                }
                 ChunkRead.Values read = (ChunkRead.Values) outcomes.get(i).orThrow();
                 merge.onRead(read.hits(chunks.get(i)), read.mayBeIncomplete());
               }

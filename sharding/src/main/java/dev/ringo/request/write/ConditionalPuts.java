@@ -25,6 +25,7 @@ import dev.ringo.request.read.Gets;
 import dev.ringo.request.read.KeyIndexes;
 import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -121,12 +122,24 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
         return completedFuture(failed(CONTENDED));
       }
 
-      return reads
-          .probe(domain.domain(), key, remaining(deadline))
+      return probe(domain.domain())
           .thenCompose(
               read ->
                   isMet(domain.domain(), read)
                       .thenCompose(isMet -> isMet ? onMet(domain, read) : onUnmet(read)));
+    }
+
+    /** A precondition needs only the end of the log, so a damaged value must not fail it. */
+    private CompletionStage<Gets.Probe> probe(DomainName domain) {
+      CompletionStage<Gets.Probe> probe =
+          reads.probe(domain, key, GetOptions.within(remaining(deadline)));
+      return precondition.isEmpty()
+          ? probe
+          : ReadException.unlessDamaged(
+              probe,
+              () ->
+                  reads.probe(
+                      domain, key, GetOptions.within(remaining(deadline)).until(Instant.EPOCH)));
     }
 
     /** A precondition reads after the probe, so it sees all that the owner does not check. */

@@ -241,6 +241,7 @@ final class ReplicaHostTest {
                 lookup -> {},
                 published::get,
                 any -> images.next(),
+                any -> false,
                 0));
     TestProbe<ReplicaReader.EpochConfirmed> answers = testkit.createTestProbe();
     for (int round = 1; round <= 3; round++) {

@@ -64,7 +64,13 @@ final class ReplicaReaderTest {
   private final BehaviorTestKit<ReplicaReader.Command> reader =
       BehaviorTestKit.create(
           ReplicaReader.create(
-              null, null, lookup -> {}, Map.of(INFO.id(), replica())::get, metadata::find, 0));
+              null,
+              null,
+              lookup -> {},
+              Map.of(INFO.id(), replica())::get,
+              metadata::find,
+              any -> false,
+              0));
 
   @Test
   void tableFetchesDoNotBlockTheReader() {

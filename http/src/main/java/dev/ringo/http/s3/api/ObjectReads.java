@@ -23,6 +23,7 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.request.object.StoredObject;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,29 +37,41 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
   private static final List<String> ATTRIBUTES =
       List.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
 
-  /** Returns the version that a request names. Fails if it is missing or a delete marker. */
+  /**
+   * Returns the version that a request names, without its content. Fails if it is missing or a
+   * delete marker.
+   */
   static CompletionStage<StoredObject> find(ObjectStore store, S3Request request, Bucket bucket) {
+    return require(
+        request,
+        store
+            .log()
+            .head(
+                bucket,
+                request.key().getBytes(StandardCharsets.UTF_8),
+                Arguments.version(request)));
+  }
+
+  private static CompletionStage<StoredObject> require(
+      S3Request request, CompletionStage<Optional<StoredObject>> read) {
     Optional<VersionId> id = Arguments.version(request);
-    return store
-        .get(bucket, request.key(), id)
-        .thenApply(
-            found -> {
-              StoredObject object =
-                  found.orElseThrow(
-                      () -> notFound(id).withHeader(S3Replies.DELETE_MARKER, "false"));
-              if (object.version().isDeleteMarker()) {
-                S3Exception error =
-                    id.isEmpty()
-                        ? noSuchKey()
-                        : S3Error.METHOD_NOT_ALLOWED
-                            .exception("The version is a delete marker.")
-                            .withHeader("Allow", "DELETE");
-                throw error
-                    .withHeader(S3Replies.DELETE_MARKER, "true")
-                    .withHeader(S3Replies.VERSION_ID, object.version().id().toString());
-              }
-              return object;
-            });
+    return read.thenApply(
+        found -> {
+          StoredObject object =
+              found.orElseThrow(() -> notFound(id).withHeader(S3Replies.DELETE_MARKER, "false"));
+          if (object.version().isDeleteMarker()) {
+            S3Exception error =
+                id.isEmpty()
+                    ? noSuchKey()
+                    : S3Error.METHOD_NOT_ALLOWED
+                        .exception("The version is a delete marker.")
+                        .withHeader("Allow", "DELETE");
+            throw error
+                .withHeader(S3Replies.DELETE_MARKER, "true")
+                .withHeader(S3Replies.VERSION_ID, object.version().id().toString());
+          }
+          return object;
+        });
   }
 
   static S3Exception notFound(Optional<VersionId> id) {
@@ -72,7 +85,9 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
   }
 
   CompletionStage<HttpResponse> get(S3Request request, Bucket bucket) {
-    return find(store, request, bucket)
+    return (request.method().equals("HEAD")
+            ? find(store, request, bucket)
+            : require(request, store.get(bucket, request.key(), Arguments.version(request))))
         .thenCompose(
             object ->
                 new ObjectParts(context, object)
