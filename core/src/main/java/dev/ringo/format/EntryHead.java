@@ -82,7 +82,12 @@ public final class EntryHead {
   public static long valueLength(EntryScan head) {
     return head.blobRef()
         .map(BlobRef::length)
-        .orElseGet(() -> (long) Math.max(omittedBytes(head), head.frame().valueLength()));
+        .orElseGet(
+            () ->
+                (long)
+                    (head.frame().has(Frame.OMITTED)
+                        ? omittedBytes(head)
+                        : head.frame().valueLength()));
   }
 
   /** Returns the MD5 of a native value, whether it is present, omitted or a blob. */

@@ -255,10 +255,10 @@ public abstract class ReplicaOnDisk {
     damage(text, 2);
   }
 
-  /** Stops the node, and flips bits in its data file. The commit log cannot repair them. */
+  /** Stops the node, and flips bits in its data file. No other file can repair them. */
   public void damage(String text, int offset) throws IOException {
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
     byte[] bytes = Files.readAllBytes(data);
     byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
@@ -270,7 +270,9 @@ public abstract class ReplicaOnDisk {
     Files.write(data, bytes);
   }
 
-  public void deleteCommitLog() throws IOException {
+  /** Deletes the commit log and the heads, from which a start would repair damage. */
+  public void deleteSecondCopies() throws IOException {
+    Files.deleteIfExists(directory.resolve(CHUNK.id().directoryName()).resolve("heads"));
     for (String log : List.of("commit-0", "commit-1")) {
       Files.deleteIfExists(directory.resolve(log));
     }

@@ -329,7 +329,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "1"));
     Path value = Files.writeString(data().resolveSibling("value-1-00000002"), "the last one");
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     zero(data(), from, 4096);
     start();
     assertUnreadable();
@@ -344,7 +344,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
         .toCompletableFuture()
         .join();
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     zero(data(), 0, 4096);
     start();
     assertUnreadable();

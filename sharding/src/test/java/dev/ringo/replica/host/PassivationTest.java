@@ -179,7 +179,7 @@ final class PassivationTest extends ReplicaOnDisk {
     await(() -> !Standalone.of(testKit.system()).health().unread(published::containsKey).isEmpty());
 
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     start();
     assertUnreadable();
   }

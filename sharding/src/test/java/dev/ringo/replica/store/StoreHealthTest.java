@@ -21,7 +21,7 @@ final class StoreHealthTest extends ReplicaOnDisk {
   void aReplicaThatCannotBeReadIsCounted() throws IOException {
     append(EPOCH, 0, entry("k", "v"));
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
     Path away = directory.resolve("away");
     Files.move(data, away);

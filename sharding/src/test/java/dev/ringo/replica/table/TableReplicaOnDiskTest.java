@@ -104,7 +104,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   void aReplicaThatLostTheEventAfterItsSnapshotIsNotUsed() throws IOException {
     Path data = withEventAfterSnapshot();
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     zero(data, Files.size(data) - 30, Files.size(data));
     start();
     assertUnreadable();
@@ -118,7 +118,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     restart();
     Awaitility.await().atMost(LIMIT).until(() -> Files.size(data) > end);
     stop();
-    deleteCommitLog();
+    deleteSecondCopies();
     zero(data, end - 30, end);
     start();
     assertUnreadable();
