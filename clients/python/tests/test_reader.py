@@ -153,7 +153,11 @@ class FileTest(unittest.TestCase):
         self.write(event(journal(), frame(b"a", b"1")))
         os.renames(self.data, os.path.join(self.directory, "rdomain-0", "data"))
         self.assertEqual([b"a"], [entry.key for entry in ringo_reader(self.directory)])
-        for version in (2, 30):
+        for version in (6, 7):
+            with open(os.path.join(self.directory, "node"), "wb") as file:
+                file.write(b'{"format":%d}' % version)
+            self.assertEqual([b"a"], [entry.key for entry in ringo_reader(self.directory)])
+        for version in (5, 8):
             with open(os.path.join(self.directory, "node"), "wb") as file:
                 file.write(b'{"format":%d}' % version)
             with self.assertRaisesRegex(OSError, f"has format {version},"):

@@ -26,7 +26,7 @@ _CONTINUED, _METADATA = 16, 131072
 _BLOB_FILE = re.compile(rb"value-[0-9A-F]{1,16}-([0-9A-F]{1,8})")
 _POSITION = b"ringo-position"
 _MAX_CHUNKS = 100_000
-_DIRECTORY_FORMAT = 6
+_DIRECTORY_FORMATS = (6, 7)
 
 
 class _Header(NamedTuple):
@@ -219,10 +219,10 @@ def _check_format(directory: str) -> None:
             found = re.search(rb'"format"\s*:\s*(\d+)', file.read())
     except FileNotFoundError:
         return
-    if found and int(found[1]) != _DIRECTORY_FORMAT:
+    if found and int(found[1]) not in _DIRECTORY_FORMATS:
         raise OSError(
-            f"{directory} has format {int(found[1])}, and this version of Ringo supports only format"
-            f" {_DIRECTORY_FORMAT}: use the version that wrote it"
+            f"{directory} has format {int(found[1])}, and this version of Ringo supports only formats"
+            f" {_DIRECTORY_FORMATS[0]} to {_DIRECTORY_FORMATS[-1]}: use the version that wrote it"
         )
 
 

@@ -6,6 +6,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.Disk;
+import dev.ringo.journal.JournalLock;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -61,12 +62,17 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
   }
 
   private static NodeDirectory initialize(Path path, NodeId node) throws IOException {
-    long store = ThreadLocalRandom.current().nextLong();
+    NodeDirectory created =
+        new NodeDirectory(path, node, ThreadLocalRandom.current().nextLong(), Optional.empty());
+    created.writeFile();
+    Disk.forceDirectory(path.toAbsolutePath().getParent());
+    return created;
+  }
+
+  private void writeFile() throws IOException {
     Contents contents =
         new Contents(DirectoryFormat.VERSION, node.toString(), Long.toHexString(store));
     CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(contents));
-    Disk.forceDirectory(path.toAbsolutePath().getParent());
-    return new NodeDirectory(path, node, store, Optional.empty());
   }
 
   /**
@@ -100,10 +106,18 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
 
   /**
    * Opens a node's directory. If it is empty and named by a node's id, it becomes that node's
-   * directory, with a new store id. Fails if it belongs to another node or has another format.
+   * directory, with a new store id. Fails if it belongs to another node or has an unsupported
+   * format. Raises an older format, so that older releases refuse the directory from then on.
    */
   public static NodeDirectory open(Path path) throws IOException {
-    return isNew(path) ? openWithoutFile(path, nameOf(path)) : read(path);
+    NodeDirectory opened = isNew(path) ? openWithoutFile(path, nameOf(path)) : read(path);
+    if (contentsOf(path.resolve(FILE)).format() < DirectoryFormat.VERSION) {
+      if (JournalLock.isHeld(path)) {
+        throw new IOException(path + " is in use by an older release: stop that first");
+      }
+      opened.writeFile();
+    }
+    return opened;
   }
 
   /** Whether a directory exists that no node has used yet. */

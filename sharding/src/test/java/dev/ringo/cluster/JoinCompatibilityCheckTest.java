@@ -27,10 +27,10 @@ final class JoinCompatibilityCheckTest {
 
   @Test
   void aNodeWithAnotherProtocolIsRejected() {
-    assertThat(join(tokens("64\nringo.ring.protocol = 2")).toString())
-        .contains("ringo.ring.protocol is 2, not 6");
-    assertThat(join(tokens("64\nringo.ring.protocol = 7")).toString())
-        .contains("ringo.ring.protocol is 7, not 6");
+    assertThat(join(tokens("64\nringo.ring.protocol = 6")).toString())
+        .contains("ringo.ring.protocol is 6, not 7");
+    assertThat(join(tokens("64\nringo.ring.protocol = 8")).toString())
+        .contains("ringo.ring.protocol is 8, not 7");
     assertThat(join(tokens("64").withoutPath("ringo.ring.protocol")).toString())
         .contains("ringo.ring.protocol is missing");
   }

@@ -10,6 +10,7 @@ import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.Digests;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
+import dev.ringo.journal.JournalLock;
 import dev.ringo.node.Main;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeOptions;
@@ -194,8 +195,26 @@ final class StoredFormatTest {
         .isEqualTo(events());
   }
 
+  @Test
+  void onlyOpeningAnUnusedDirectoryRaisesItsFormat(@TempDir Path directory) throws IOException {
+    unpack(directory);
+    Path data = NodeDirectory.find(directory.resolve("data")).orElseThrow();
+    NodeDirectory before = NodeDirectory.read(data);
+    JournalLock lock = JournalLock.tryAcquire(data).orElseThrow();
+    try (lock) {
+      assertThatThrownBy(() -> NodeDirectory.open(data)).hasMessageContaining("is in use");
+    }
+    assertThat(data.resolve(DirectoryFormat.FILE)).content().contains("\"format\":6");
+
+    NodeDirectory.open(data);
+
+    assertThat(data.resolve(DirectoryFormat.FILE)).content().contains("\"format\":7");
+    assertThat(NodeDirectory.read(data)).isEqualTo(before);
+    assertThat(values(DomainReader.open("events", data))).isEqualTo(events());
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {DirectoryFormat.VERSION - 1, DirectoryFormat.VERSION + 1})
+  @ValueSource(ints = {DirectoryFormat.OLDEST - 1, DirectoryFormat.VERSION + 1})
   void aDirectoryOfAnotherFormatIsRefusedAndUntouched(int format, @TempDir Path directory)
       throws IOException {
     unpack(directory);
