@@ -2,11 +2,14 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.CoordinatedShutdown;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.log.LogSettings;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.testkit.harness.Directories;
 import java.io.IOException;
@@ -14,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The voters of the metadata log, while nodes come, go and lose their logs. */
 @Tag("system")
@@ -95,6 +100,48 @@ final class VotersIT {
 
       awaitVoters(cluster.node(0), 1);
       writeAndRead(cluster.node(0));
+    }
+  }
+
+  @Test
+  void aFirstNodeThatIsRestoredFromItsTimeAloneYieldsToTheMajority(@TempDir Path old)
+      throws IOException {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
+      Path directory = cluster.node(0).directory().orElseThrow();
+      cluster.crash(0);
+      copy(directory, old.resolve("node"));
+      cluster.restart(0);
+      cluster.add();
+      awaitVoters(cluster.node(cluster.add()), 3);
+      writeAndRead(cluster.node(1));
+      cluster.awaitHealthy();
+      List.of(0, 1, 2).forEach(cluster::crash);
+      Directories.delete(directory);
+      copy(old.resolve("node"), directory);
+      cluster.restart(0);
+      MetadataLog restored = MetadataLog.get(cluster.system(0));
+      for (int i = 0; i < 3 * LogSettings.DEFAULT.snapshotInterval(); i++) {
+        restored.propose(new ClusterRecord.ConfirmRecovery(), LIMIT).toCompletableFuture().join();
+      }
+      cluster.crash(0);
+
+      List.of(0, 1, 2).forEach(cluster::restart);
+
+      cluster.node(0).awaitTermination(LIMIT);
+      assertThat(CoordinatedShutdown.get(cluster.system(0)).getShutdownReason())
+          .get()
+          .asString()
+          .contains("different histories");
+      awaitVoters(cluster.node(1), 3);
+      writeAndRead(cluster.node(1));
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
     }
   }
 

@@ -10,7 +10,7 @@ public final class FormatVersion {
   public static final int FIRST = 1;
 
   /** The highest version that this release can read and write. */
-  public static final int LATEST = 1;
+  public static final int LATEST = 2;
 
   private FormatVersion() {}
 }

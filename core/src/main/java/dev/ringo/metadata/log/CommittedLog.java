@@ -26,6 +26,7 @@ final class CommittedLog implements RaftVoter.Machine {
   private record Retained(MetadataPosition after, byte[] entry) {}
 
   private final LogSettings settings;
+  private final long process;
 
   /** The newest entries, by the offset that they follow. */
   private final NavigableMap<Long, Retained> retained = new TreeMap<>();
@@ -41,7 +42,14 @@ final class CommittedLog implements RaftVoter.Machine {
 
   private boolean hasReleasedKey;
 
+  /** Creates a log that only follows another. */
   CommittedLog(LogSettings settings) {
+    this(settings, 0);
+  }
+
+  /** Creates the state machine of the voter in a process. */
+  CommittedLog(LogSettings settings, long process) {
+    this.process = process;
     this.settings = settings;
   }
 
@@ -75,7 +83,7 @@ final class CommittedLog implements RaftVoter.Machine {
       image = changed.orElse(image);
       hasReleasedKey |= record.releasesKey();
     }
-    current = new MetadataSnapshot(current.incarnation(), position, image);
+    current = current.after(entry, position, image);
     retained.put(before.offset(), new Retained(before, bytes));
     retained.remove(before.offset() - settings.snapshotInterval());
     return new Applied(position.offset(), entry, outcomes);
@@ -100,6 +108,13 @@ final class CommittedLog implements RaftVoter.Machine {
   boolean lacks(MetadataPosition position) {
     return position.offset() >= current.position().offset() - retained.size()
         && !continuesFrom(position);
+  }
+
+  /** Compares this log with another, at any distance. Only a longer one can be unknown. */
+  Lineage.Match compare(Lineage other) {
+    return other.end().offset() <= current.position().offset() && lacks(other.end())
+        ? Lineage.Match.DIVERGED
+        : current.lineage().compare(other);
   }
 
   /** Returns what a member at another position needs next to reach the end of this log. */
@@ -146,6 +161,6 @@ final class CommittedLog implements RaftVoter.Machine {
 
   @Override
   public byte[] firstEntryOf(int term) {
-    return MetadataEntry.CODEC.encode(MetadataEntry.firstOf(term));
+    return MetadataEntry.CODEC.encode(MetadataEntry.firstOf(term, process));
   }
 }

@@ -21,10 +21,6 @@ final class Leadership {
   /** The number of proposing processes that a term remembers. Beyond it, the leader resigns. */
   private static final int MAX_PROPOSERS = 100_000;
 
-  private static final String DIVERGED =
-      "this node has committed metadata that the voters lack, so one of them was rolled back:"
-          + " continue from this node and forget the others, or start it with an empty directory";
-
   private final RaftVoter raft;
   private final CommittedLog log;
   private final Peers peers;
@@ -81,15 +77,15 @@ final class Leadership {
   }
 
   void onFetch(Sender from, LogMessage.Fetch fetch) {
+    if (from.position().term() <= term && log.lacks(from.position())) {
+      outbox.accept(from.address(), new LogMessage.Diverged());
+      return;
+    }
     outbox.accept(from.address(), heartbeat());
     if (from.position().equals(status.end())) {
       Peers.putBounded(waiting, from.address(), fetch);
     } else if (from.position().term() <= term) {
-      outbox.accept(
-          from.address(),
-          log.lacks(from.position())
-              ? new LogMessage.Refused(from.voter().process(), DIVERGED)
-              : log.replyTo(from.position(), fetch));
+      outbox.accept(from.address(), log.replyTo(from.position(), fetch));
     }
     VoterProgress voter = from.voter();
     if (!voter.isUnused() && !raft.isChangingVoters() && !status.voters().contains(voter.id())) {

@@ -34,13 +34,17 @@ final class LocalCopy {
     this.settings = settings;
     this.log = new CommittedLog(settings);
     List<byte[]> frames = storage.read();
-    frames.stream().findFirst().map(MetadataSnapshot.CODEC::read).ifPresent(log::reset);
+    frames.stream().findFirst().map(MetadataSnapshot::decode).ifPresent(log::reset);
     entryBytes = frames.stream().skip(1).mapToLong(frame -> frame.length).sum();
     frames.stream().skip(1).map(CODEC::read).forEach(frame -> frame.entries().forEach(log::apply));
   }
 
   MetadataSnapshot current() {
     return log.current();
+  }
+
+  CommittedLog log() {
+    return log;
   }
 
   private void write(List<byte[]> entries) {
@@ -108,7 +112,7 @@ final class LocalCopy {
   }
 
   private void save(MetadataSnapshot snapshot) {
-    storage.replace(List.of(MetadataSnapshot.CODEC.encode(snapshot)));
+    storage.replace(List.of(snapshot.encode()));
     entryBytes = 0;
   }
 }

@@ -1,11 +1,11 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.metadata.raft.RaftVoter;
 import dev.ringo.metadata.raft.VoterState;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
  * <pre>
  * unused ──a leader adds it──&gt; learner ──&gt; voter, possibly the leader
  *    ^                                        │
- *    └── a new id: removed, rolled back, damaged, or a new incarnation
+ *    └── a new id: removed, rolled back, diverged, damaged, or a new incarnation
  * </pre>
  */
 final class LocalVoter {
@@ -56,7 +56,7 @@ final class LocalVoter {
     this.peers = peers;
     this.outbox = outbox;
     this.process = host.random();
-    this.log = new CommittedLog(settings);
+    this.log = new CommittedLog(settings, process);
     VoterState.read(host.voterStorage()).ifPresentOrElse(this::use, () -> renew(Incarnation.NONE));
   }
 
@@ -109,6 +109,13 @@ final class LocalVoter {
 
   VoterProgress progress() {
     return state.progress(process);
+  }
+
+  /** Returns all that this member knows to be committed. */
+  CommittedLog committed(LocalCopy copy) {
+    return log.current().position().offset() > copy.current().position().offset()
+        ? log
+        : copy.log();
   }
 
   Optional<Leadership> leadership() {
@@ -170,7 +177,7 @@ final class LocalVoter {
    * Runs Raft's timers and a leader's duties. Afterwards the state is saved, and the outbox may be
    * sent.
    */
-  void advance(ClusterImage image, boolean isHeartbeatDue) {
+  void advance(LocalCopy copy, boolean isHeartbeatDue) {
     if (raft.isEmpty()) {
       return;
     }
@@ -186,22 +193,31 @@ final class LocalVoter {
     if (state.appendedBytes() >= settings.snapshotBytes() || log.hasReleasedKey()) {
       running.compact();
     }
-    boolean mayReconfigure = flush(running, image) || isHeartbeatDue;
+    boolean mayReconfigure = flush(running, copy) || isHeartbeatDue;
     if (mayReconfigure && leadership.isPresent()) {
       leadership.get().reconfigure(settings.replaceAfter());
-      flush(running, image);
+      flush(running, copy);
     }
-    if (running.isRemoved()) {
+    if (running.isRemoved() || hasDivergedFrom(copy)) {
       renew(state.incarnation());
     } else if (isHeartbeatDue && leadership.filter(Leadership::mustResign).isPresent()) {
       use(state);
     }
   }
 
-  private boolean flush(RaftVoter running, ClusterImage image) {
-    for (RaftVoter.Outgoing message : running.flush()) {
+  /** Raft matches entries by index and term, which a rolled-back leader uses a second time. */
+  private boolean hasDivergedFrom(LocalCopy copy) {
+    return copy.log().compare(log.current().lineage()) == Lineage.Match.DIVERGED;
+  }
+
+  private boolean flush(RaftVoter running, LocalCopy copy) {
+    List<RaftVoter.Outgoing> messages = running.flush();
+    if (hasDivergedFrom(copy)) {
+      return false;
+    }
+    for (RaftVoter.Outgoing message : messages) {
       peers
-          .addressOf(message.to(), image)
+          .addressOf(message.to(), copy.current().cluster())
           .ifPresent(
               address ->
                   outbox.accept(address, new LogMessage.Raft(message.to(), message.packet())));

@@ -41,8 +41,8 @@ public interface LogHost {
   /** Reports the notice that the process with an Akka uid was downed. It may be an earlier one. */
   default void onDowned(long uid) {}
 
-  /** Reports a message from a member of another cluster, or of a rival incarnation. */
-  default void onForeignMessage(String address) {}
+  /** Reports why a member's message was ignored, and what to do. Called for each message. */
+  default void onIgnored(String address, String reason) {}
 
   /**
    * Reports a record that has changed the image. Those that arrive within a snapshot are not

@@ -13,7 +13,26 @@ sealed interface LogMessage {
     return false;
   }
 
+  /**
+   * Whether the receiver must know that the sender has its history. A reply needs no such check,
+   * and a former member, which has no leader, cannot fetch what it would need for it.
+   */
+  default boolean needsKnownHistory(boolean hasLeader) {
+    return false;
+  }
+
   void deliver(Sender from, MetadataReplica to);
+
+  /** Says why the sender ignores the receiver. Either of them may be running on a copy. */
+  sealed interface Objection extends LogMessage {
+    /** Returns what is wrong and what to do, for the receiver's operator. */
+    String reason(Sender from, Sender to);
+
+    @Override
+    default void deliver(Sender from, MetadataReplica to) {
+      to.yieldTo(from, this);
+    }
+  }
 
   /**
    * Asks for what follows the sender's position, or for the next part of a snapshot. Also serves as
@@ -61,6 +80,10 @@ sealed interface LogMessage {
   /** The leader's reply to each fetch, and the announcement of its election. */
   @CodecTag(3)
   record Heartbeat(QuorumStatus status) implements LogMessage {
+    @Override
+    public boolean needsKnownHistory(boolean hasLeader) {
+      return true;
+    }
 
     @Override
     public void deliver(Sender from, MetadataReplica to) {
@@ -117,6 +140,10 @@ sealed interface LogMessage {
   /** A message of MicroRaft to a voter. */
   @CodecTag(8)
   record Raft(VoterId voter, byte[] packet) implements LogMessage {
+    @Override
+    public boolean needsKnownHistory(boolean hasLeader) {
+      return true;
+    }
 
     @Override
     public void deliver(Sender from, MetadataReplica to) {
@@ -174,15 +201,12 @@ sealed interface LogMessage {
 
   /** Tells a process that it is ignored, because its node is running at another address. */
   @CodecTag(13)
-  record Duplicate(String address) implements LogMessage {
+  record Duplicate(String address) implements Objection {
     @Override
-    public boolean crossesIncarnations() {
-      return true;
-    }
-
-    @Override
-    public void deliver(Sender from, MetadataReplica to) {
-      to.onDuplicate(from, address);
+    public String reason(Sender from, Sender to) {
+      return ("the member at %s is node %s too: is one of their directories a copy of the other?"
+              + " If this one is a clone, start with an empty one instead")
+          .formatted(address, to.store().map(it -> it.node().toString()).orElse(to.address()));
     }
   }
 
@@ -199,6 +223,11 @@ sealed interface LogMessage {
   @CodecTag(15)
   record Forgotten(StoreId store) implements LogMessage {
     @Override
+    public boolean needsKnownHistory(boolean hasLeader) {
+      return hasLeader;
+    }
+
+    @Override
     public boolean crossesIncarnations() {
       return true;
     }
@@ -213,8 +242,27 @@ sealed interface LogMessage {
   @CodecTag(16)
   record Downed(long uid) implements LogMessage {
     @Override
+    public boolean needsKnownHistory(boolean hasLeader) {
+      return hasLeader;
+    }
+
+    @Override
     public void deliver(Sender from, MetadataReplica to) {
       to.onDowned(uid);
+    }
+  }
+
+  /** Tells a process that it is ignored, because it has committed another history. */
+  @CodecTag(17)
+  record Diverged() implements Objection {
+    @Override
+    public String reason(Sender from, Sender to) {
+      return ("this node and %s have different histories, so one of them was rolled back or"
+              + " copied. Nothing was deleted. To keep this node's history, stop the nodes of the"
+              + " other, start those of this one, and 'ringo forget' the stopped ones. To keep the"
+              + " other, start this node with an empty directory. Then import the directories that"
+              + " you gave up with 'ringo salvage DIR'")
+          .formatted(from.address());
     }
   }
 }

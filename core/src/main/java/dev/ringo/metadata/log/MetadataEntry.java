@@ -9,8 +9,13 @@ record MetadataEntry(int term, RequestId request, List<MetadataRecord> records) 
 
   static final BinaryCodec<MetadataEntry> CODEC = BinaryCodec.of(MetadataEntry.class);
 
-  /** Returns the entry with which a term begins. */
-  static MetadataEntry firstOf(int term) {
-    return new MetadataEntry(term, new RequestId(0, 0), List.of());
+  /** Returns the entry with which a term begins. It differs between two copies of one voter. */
+  static MetadataEntry firstOf(int term, long leaderProcess) {
+    return new MetadataEntry(term, new RequestId(leaderProcess, 0), List.of());
+  }
+
+  /** Whether this begins a term, other than one of release 0.1.0. */
+  boolean namesLeader() {
+    return request.sequence() == 0 && request.process() != 0;
   }
 }

@@ -2,7 +2,6 @@ package dev.ringo.metadata.log;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.Incarnation;
@@ -11,6 +10,7 @@ import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.log.Envelope.Standing;
 import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,19 +48,23 @@ public final class MetadataReplica {
   /** The number of forgotten stores that get notices, one per heartbeat. */
   private static final int MAX_NOTIFIED = 10;
 
-  private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
+  private static final String FOREIGN =
+      "it belongs to another cluster. If they should be one, restart the nodes of the newer cluster"
+          + " with empty directories and --join";
 
-  private record Envelope(Sender from, LogMessage message) {}
+  private static final String OLD_RELEASE =
+      "release 0.1.0 cannot be in a cluster with later ones: stop all members, and upgrade them";
 
   private record Outgoing(String address, LogMessage message) {}
 
   private record Leader(String address, QuorumStatus status) {}
 
-  /** Another member has kept seeing this node at another address during a time. */
-  private record DuplicateReport(String reporter, long firstMillis, long lastMillis) {}
+  /** Members that outrank this one have kept objecting to it during a time. */
+  private record Dispute(String reporter, long firstMillis, long lastMillis) {}
 
   private final LogHost host;
   private final String address;
+  private final long startMillis;
   private final Optional<Registrar> registrar;
   private final Deque<Outgoing> outbox = new ArrayDeque<>();
   private final Peers peers;
@@ -84,7 +88,7 @@ public final class MetadataReplica {
   private int heartbeatsWithoutLeader = -MINORITY_HEARTBEATS;
 
   private boolean isInMinority;
-  private Optional<DuplicateReport> duplicate = Optional.empty();
+  private Optional<Dispute> dispute = Optional.empty();
   private Optional<String> refusal = Optional.empty();
   private boolean isClosed;
 
@@ -92,6 +96,7 @@ public final class MetadataReplica {
       LogHost host, LogSettings settings, String address, Optional<Registrar> registrar) {
     this.host = host;
     this.address = address;
+    this.startMillis = host.nowMillis();
     this.registrar = registrar;
     this.peers = new Peers(host::nowMillis);
     this.copy = new LocalCopy(host.committedStorage(), settings);
@@ -131,11 +136,11 @@ public final class MetadataReplica {
   }
 
   /**
-   * Whether this member has a log but no leader, and expects none soon, or may be a clone. Requests
+   * Whether this member has a log but no leader, and expects none soon, or may be a copy. Requests
    * then fail at once.
    */
   public boolean isInMinority() {
-    return isInMinority || duplicate.isPresent();
+    return isInMinority || dispute.isPresent();
   }
 
   /**
@@ -248,8 +253,12 @@ public final class MetadataReplica {
    * #advance}s.
    */
   public void receive(byte[] message) {
-    Envelope envelope = CODEC.read(message);
-    closeOnFailure(() -> handle(envelope.from(), envelope.message()));
+    Optional<Envelope> envelope = Envelope.decode(message);
+    closeOnFailure(
+        () ->
+            envelope.ifPresentOrElse(
+                it -> handle(it.from(), it.standing(), it.message()),
+                () -> onOldRelease(Envelope.senderOf(message))));
     advance();
   }
 
@@ -270,7 +279,7 @@ public final class MetadataReplica {
   /** Like {@link #close}, but a leader tells the others to elect a successor. */
   public void stop() {
     if (!isClosed && leadership().isPresent()) {
-      byte[] message = CODEC.encode(new Envelope(self(), new LogMessage.Stopping()));
+      byte[] message = encode(new LogMessage.Stopping());
       everybody()
           .filter(other -> !other.equals(address))
           .forEach(other -> host.send(other, message));
@@ -304,8 +313,8 @@ public final class MetadataReplica {
       nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
       checkLeader(now);
       requests.expire(isInMinority ? Long.MAX_VALUE : now);
-      duplicate = duplicate.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
-      duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
+      dispute = dispute.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
+      dispute.map(Dispute::reporter).ifPresent(this::fetchFrom);
       sources().forEach(this::fetchFrom);
       probeAbsentStore(now);
       leadership().ifPresent(any -> notifyFormerMembers(now));
@@ -314,10 +323,10 @@ public final class MetadataReplica {
     while (!isClosed && !outbox.isEmpty()) {
       Outgoing next = outbox.remove();
       if (next.address().equals(address)) {
-        handle(self(), next.message());
+        handle(self(), standing(), next.message());
         step(false);
       } else {
-        host.send(next.address(), CODEC.encode(new Envelope(self(), next.message())));
+        host.send(next.address(), encode(next.message()));
       }
     }
   }
@@ -355,7 +364,7 @@ public final class MetadataReplica {
   }
 
   private void step(boolean isHeartbeatDue) {
-    voter.advance(current().cluster(), isHeartbeatDue);
+    voter.advance(copy, isHeartbeatDue);
     requests.onPosition(current().position());
     int term = current().position().term();
     if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
@@ -414,7 +423,7 @@ public final class MetadataReplica {
   }
 
   private void sendToFormer(String to, LogMessage message) {
-    host.sendToFormer(to, CODEC.encode(new Envelope(self(), message)));
+    host.sendToFormer(to, encode(message));
   }
 
   private void fetchFrom(String source) {
@@ -438,26 +447,106 @@ public final class MetadataReplica {
         leader.isPresent());
   }
 
-  private void handle(Sender from, LogMessage message) {
-    Incarnation own = current().incarnation();
+  private Standing standing() {
+    return new Standing(
+        current().lineage().tail(),
+        voter.committed(copy).current().lineage().tail(),
+        leader.isPresent() && dispute.isEmpty() ? lastVoters.size() : 0,
+        host.nowMillis() - startMillis);
+  }
+
+  private byte[] encode(LogMessage message) {
+    return Envelope.encode(self(), standing(), message);
+  }
+
+  /** An upgraded minority must not stop the others. */
+  private void onOldRelease(Sender from) {
+    host.onIgnored(from.address(), OLD_RELEASE);
+    if (leader.isPresent()) {
+      send(from.address(), new LogMessage.Refused(from.voter().process(), OLD_RELEASE));
+    }
+  }
+
+  /** The one way into the copy and into Raft. Nothing of a clone or of another history passes. */
+  private void handle(Sender from, Standing standing, LogMessage message) {
     if (isForeign(from)) {
       if (!current().incarnation().equals(Incarnation.NONE)) {
-        host.onForeignMessage(from.address());
+        host.onIgnored(from.address(), FOREIGN);
       }
       return;
     }
+    peers.dropCloneOf(from, current().cluster());
+    Optional<String> original = peers.originalOf(from, current().cluster());
+    boolean isOfThisIncarnation = current().incarnation().equals(from.incarnation());
+    Lineage.Match match =
+        isOfThisIncarnation
+            ? voter.committed(copy).compare(standing.committed())
+            : copy.log().compare(standing.copied());
+    if (message instanceof LogMessage.Objection objection) {
+      onObjection(from, standing, objection);
+    } else if (original.isPresent() && !from.address().equals(address)) {
+      reject(from, message, new LogMessage.Duplicate(original.get()));
+    } else if (!isOfThisIncarnation && isSettledByRecovery(from, message)) {
+      admit(from, message);
+    } else if (match == Lineage.Match.DIVERGED) {
+      send(from.address(), new LogMessage.Diverged());
+      onObjection(from, standing, new LogMessage.Diverged());
+    } else if (match == Lineage.Match.UNKNOWN && message.needsKnownHistory(leader.isPresent())) {
+      // The sender has all segments, and compares them before it answers.
+      fetchFrom(from.address());
+    } else {
+      admit(from, message);
+    }
+  }
+
+  /** The stores that an operator has given up are refused, whatever they have committed since. */
+  private boolean isSettledByRecovery(Sender from, LogMessage message) {
+    return Recovery.refusal(current(), from).isPresent()
+        || message instanceof LogMessage.Refused
+        || message instanceof LogMessage.Forgotten;
+  }
+
+  private void admit(Sender from, LogMessage message) {
     Optional<LogMessage> rejection = rejectionOf(from);
     if (rejection.isEmpty()) {
       peers.record(from);
-      if (own.equals(from.incarnation()) || message.crossesIncarnations()) {
+      if (current().incarnation().equals(from.incarnation()) || message.crossesIncarnations()) {
         message.deliver(from, this);
       }
-    } else if (message instanceof LogMessage.RolledBack
-        || message instanceof LogMessage.Duplicate) {
+    } else if (message instanceof LogMessage.RolledBack) {
       message.deliver(from, this);
-    } else if (message instanceof LogMessage.Fetch) {
-      send(from.address(), rejection.get());
+    } else {
+      reject(from, message, rejection.get());
     }
+  }
+
+  private void reject(Sender from, LogMessage message, LogMessage reply) {
+    if (message instanceof LogMessage.Fetch) {
+      send(from.address(), reply);
+    }
+  }
+
+  private void onObjection(Sender from, Standing standing, LogMessage.Objection objection) {
+    if (objection instanceof LogMessage.Diverged) {
+      host.onIgnored(from.address(), objection.reason(from, self()));
+    }
+    if (Recovery.refusal(current(), from).isEmpty() && isOutranked(from, standing, objection)) {
+      objection.deliver(from, this);
+    }
+  }
+
+  /**
+   * A member with a leader yields only if that runs alone, as a copy of an only voter does. One
+   * without a leader waits for its own voters if they are more than those of the other history.
+   */
+  private boolean isOutranked(Sender from, Standing other, LogMessage.Objection objection) {
+    if (leader.isPresent()) {
+      boolean isAlone = lastVoters.size() == 1 && leader.get().status().running().size() <= 1;
+      return isAlone && (other.voters() > 1 || other.uptimeMillis() > standing().uptimeMillis());
+    }
+    return objection instanceof LogMessage.Duplicate
+        || !current().incarnation().continues(from.incarnation())
+        || other.voters() >= VoterPlan.votersAmong(current().cluster().stores().size());
   }
 
   private boolean isForeign(Sender from) {
@@ -469,10 +558,7 @@ public final class MetadataReplica {
   }
 
   private Optional<LogMessage> rejectionOf(Sender from) {
-    Optional<String> original = peers.originalOf(from, current().cluster());
-    if (original.isPresent() && !from.address().equals(address)) {
-      return original.map(LogMessage.Duplicate::new);
-    } else if (peers.isRolledBack(from.voter(), current().cluster())) {
+    if (peers.isRolledBack(from.voter(), current().cluster())) {
       return Optional.of(new LogMessage.RolledBack(from.voter().id(), from.voter().process()));
     }
     return Recovery.refusal(current(), from)
@@ -516,7 +602,10 @@ public final class MetadataReplica {
       lastVoters = status.voters().voters();
       heartbeatsWithoutLeader = 0;
       isInMinority = false;
-      duplicate = duplicate.filter(any -> from.address().equals(address));
+      if (!from.address().equals(address)) {
+        dispute = Optional.empty();
+        peers.recordRunning(status, current().cluster());
+      }
       leaderHeardMillis = host.nowMillis();
       if (status.end().term() > known) {
         fetchFrom(from.address());
@@ -580,17 +669,15 @@ public final class MetadataReplica {
   }
 
   /**
-   * A node that has only moved is reported until its old address has been silent for long enough.
+   * Stops serving, and closes the replica if the objections last. A node that has only moved is
+   * reported until its old address has been silent for long enough.
    */
-  void onDuplicate(Sender from, String original) {
+  void yieldTo(Sender from, LogMessage.Objection objection) {
     long now = host.nowMillis();
-    long first = duplicate.map(DuplicateReport::firstMillis).orElse(now);
-    duplicate = Optional.of(new DuplicateReport(from.address(), first, now));
+    long first = dispute.map(Dispute::firstMillis).orElse(now);
+    dispute = Optional.of(new Dispute(from.address(), first, now));
     if (now - first > 3 * LogSettings.SILENCE_MILLIS) {
-      refuse(
-          ("the member at %s is node %s too: is one of their directories a copy of the other?"
-                  + " If this one is a clone, start with an empty one instead")
-              .formatted(original, registrar.orElseThrow().store().node()));
+      refuse(objection.reason(from, self()));
     }
   }
 

@@ -29,6 +29,9 @@ final class Peers {
   /** When another member last mentioned each address. */
   private final Map<String, Long> mentioned = new LinkedHashMap<>();
 
+  /** When another member, as the leader, last reported each process as running. */
+  private final Map<Long, Long> reported = new LinkedHashMap<>();
+
   Peers(LongSupplier clock) {
     this.clock = clock;
   }
@@ -38,6 +41,25 @@ final class Peers {
     if (sender.store().isPresent()
         && (last == null || last.sender().voter().writes() <= sender.voter().writes())) {
       putBounded(contacts, sender.voter().id(), new Contact(sender, clock.getAsLong()));
+    }
+  }
+
+  /** Followers do not hear each other, but must know whose clones to ignore. */
+  void recordRunning(QuorumStatus status, ClusterImage image) {
+    image.stores().stream()
+        .filter(it -> status.isRunning(it.store()) && !it.voter().id().equals(status.leader()))
+        .forEach(it -> putBounded(reported, it.voter().process(), clock.getAsLong()));
+  }
+
+  /** Drops a clone that was heard before its registered original, whose writes it has copied. */
+  void dropCloneOf(Sender sender, ClusterImage image) {
+    VoterProgress voter = sender.voter();
+    if (last(voter.id()).filter(it -> !it.address().equals(sender.address())).isPresent()
+        && image
+            .find(voter.id())
+            .filter(it -> it.voter().process() == voter.process())
+            .isPresent()) {
+      contacts.remove(voter.id());
     }
   }
 
@@ -66,18 +88,21 @@ final class Peers {
             .isPresent();
   }
 
-  /** Returns another address at which the sender's node has registered, and was heard recently. */
+  /** Returns another address at which the sender's node has registered, and is running. */
   Optional<String> originalOf(Sender sender, ClusterImage image) {
     return sender
         .store()
         .flatMap(store -> image.find(store.node()))
-        .filter(
-            it ->
-                !it.location().address().equals(sender.address())
-                    && wasHeardWithin(it.voter().id(), LogSettings.SILENCE_MILLIS))
-        .flatMap(
-            it ->
-                last(it.voter().id()).map(Sender::address).filter(it.location().address()::equals));
+        .filter(this::isRunning)
+        .map(it -> it.location().address())
+        .filter(it -> !it.equals(sender.address()));
+  }
+
+  private boolean isRunning(StoreRegistration store) {
+    VoterProgress voter = store.voter();
+    return Optional.ofNullable(reported.get(voter.process())).filter(this::isRecent).isPresent()
+        || (wasHeardWithin(voter.id(), LogSettings.SILENCE_MILLIS)
+            && last(voter.id()).orElseThrow().address().equals(store.location().address()));
   }
 
   Optional<Sender> last(VoterId voter) {

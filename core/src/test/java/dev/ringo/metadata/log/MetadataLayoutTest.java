@@ -30,12 +30,7 @@ final class MetadataLayoutTest {
 
   @Test
   void theLayoutIsTheRecordedOne() throws IOException {
-    List.of(
-            MetadataRecord.class,
-            MetadataEntry.class,
-            MetadataSnapshot.class,
-            LogMessage.class,
-            Sender.class)
+    List.of(MetadataRecord.class, MetadataEntry.class, MetadataSnapshot.class, Envelope.class)
         .forEach(this::visit);
     Path actual = Files.write(Path.of("target/metadata-layout.txt"), layout);
 

@@ -202,13 +202,10 @@ final class ClusterLogHost implements LogHost {
   }
 
   @Override
-  public void onForeignMessage(String address) {
+  public void onIgnored(String address, String reason) {
     if (nowMillis() >= nextWarningMillis) {
       nextWarningMillis = nowMillis() + WARNING_INTERVAL_MILLIS;
-      LOG.warn(
-          "{} belongs to another cluster, and is ignored. If they should be one, restart the nodes of"
-              + " the newer cluster with empty directories and --join",
-          address);
+      LOG.warn("Ignoring {}: {}", address, reason);
     }
   }
 

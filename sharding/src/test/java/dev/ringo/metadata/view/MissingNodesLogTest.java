@@ -54,7 +54,11 @@ final class MissingNodesLogTest {
 
   private void see(MetadataImage image, int second) {
     MetadataSnapshot snapshot =
-        new MetadataSnapshot(Incarnation.NONE, MetadataSnapshot.NONE.position(), image);
+        new MetadataSnapshot(
+            Incarnation.NONE,
+            MetadataSnapshot.NONE.position(),
+            image,
+            MetadataSnapshot.NONE.segments());
     missing.update(
         NOBODY,
         Set.of(),

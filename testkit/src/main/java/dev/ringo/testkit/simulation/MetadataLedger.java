@@ -46,6 +46,9 @@ final class MetadataLedger {
   /** A callback cannot throw, so it leaves its finding for the next check. */
   private final List<String> violations = new ArrayList<>();
 
+  /** The nodes that run on copies, and so may have histories of their own. */
+  private final Set<MetadataNode> restored = new HashSet<>();
+
   private int offers;
   private final ErasureRaces erasures = new ErasureRaces();
 
@@ -118,6 +121,11 @@ final class MetadataLedger {
 
   void onDamage(MetadataNode node) {
     lastSeen.remove(node);
+    restored.remove(node);
+  }
+
+  void onRestore(MetadataNode node) {
+    restored.add(node);
   }
 
   private void expect(boolean holds, String invariant) {
@@ -129,7 +137,7 @@ final class MetadataLedger {
   void check(MetadataNode node) {
     Violation.unless(violations.isEmpty(), "requests are linearizable", violations, node);
     MetadataSnapshot now = node.replica().current();
-    History history = historyOf(now.incarnation());
+    History history = restored.contains(node) ? new History() : historyOf(now.incarnation());
     node.replica()
         .status()
         .ifPresent(

@@ -23,6 +23,9 @@ import java.util.function.Consumer;
 /** A machine in a {@link MetadataWorld}, which runs one {@link MetadataReplica} after the other. */
 final class MetadataNode implements LogHost {
 
+  /** A copy of a node's files. */
+  record Directory(StoreId store, List<byte[]> committed, List<byte[]> votes, long checkpoint) {}
+
   final int number;
   final MemoryLogStorage committed = new MemoryLogStorage();
   final MemoryLogStorage votes = new MemoryLogStorage();
@@ -147,6 +150,19 @@ final class MetadataNode implements LogHost {
     log(file == votes ? "loses votes" : "loses committed entries");
     file.replace(frames);
     world.ledger.onDamage(this);
+  }
+
+  Directory directory() {
+    return new Directory(store(), committed.read(), votes.read(), checkpoint);
+  }
+
+  /** Stops the node, and gives it a copy of its own or another node's files. */
+  void restore(Directory copy) {
+    overwrite(committed, copy.committed());
+    overwrite(votes, copy.votes());
+    store = Optional.of(copy.store());
+    checkpoint = copy.checkpoint();
+    world.ledger.onRestore(this);
   }
 
   /** Stops the node, and replaces its disk or memory. */

@@ -68,6 +68,14 @@ final class MetadataWorld {
     return node;
   }
 
+  /** Adds a stopped machine with a copy of another's files. */
+  MetadataNode addClone(MetadataNode.Directory copy) {
+    MetadataNode clone = new MetadataNode(this, nodes.size(), "", true);
+    nodes.add(clone);
+    clone.restore(copy);
+    return clone;
+  }
+
   /** Returns the running members that the cluster has not refused. */
   List<MetadataNode> running() {
     return nodes.stream()

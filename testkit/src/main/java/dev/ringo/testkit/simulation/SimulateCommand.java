@@ -91,6 +91,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private Optional<String> run(long seed, PrintWriter out, Counters all) {
     if (metadata) {
       return MetadataScenario.run(seed, MetadataNode::crash, traceTo(out))
+          .or(() -> CopyScenario.run(seed, traceTo(out)))
           .map(failure -> "seed " + seed + ": " + failure);
     }
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));

@@ -287,6 +287,156 @@ final class MetadataLogTest {
     assertThat(other.cluster()).isEqualTo(newest);
   }
 
+  private void restart(List<MetadataNode> nodes) {
+    nodes.forEach(MetadataNode::crash);
+    nodes.forEach(MetadataNode::start);
+    world.runFor(SOON.toMillis());
+  }
+
+  private void commitBeyondRetention(MetadataNode node) {
+    for (int i = 0; i < 20 + 2 * world.settings.snapshotInterval(); i++) {
+      assertThat(await(node, world.ledger::propose)).isEqualTo(ProposalOutcome.APPLIED);
+    }
+  }
+
+  /** Restores all nodes but the last to their state before some changes, and starts only them. */
+  private List<MetadataNode> rollBackAfter(Runnable changes) {
+    List<MetadataNode> restored = world.nodes.subList(0, world.nodes.size() - 1);
+    List<MetadataNode.Directory> old = restored.stream().map(MetadataNode::directory).toList();
+    changes.run();
+    world.nodes.forEach(MetadataNode::crash);
+    world.runFor(1000);
+    restored.forEach(it -> it.restore(old.get(it.number)));
+    restart(restored);
+    return restored;
+  }
+
+  private void assertIsRefusedUnchanged(MetadataNode node) {
+    MetadataNode.Directory before = node.directory();
+    node.start();
+    world.runFor(LONG_MILLIS);
+    assertThat(node.replica().refusal()).get().asString().contains("different histories");
+    assertThat(node.directory()).isEqualTo(before);
+  }
+
+  @Test
+  void twoHistoriesDifferEvenIfTheirTermsBeginAtTheSameOffsets() {
+    grow(2);
+    rollBackAfter(() -> restart(world.nodes));
+    commitBeyondRetention(world.nodes.get(0));
+
+    assertIsRefusedUnchanged(world.nodes.get(1));
+  }
+
+  @Test
+  void raftTakesNothingFromALeaderThatIsTooFarAheadToCompare() {
+    grow(3);
+    List<MetadataNode> restored = rollBackAfter(() -> world.awaitService(SOON));
+    for (int term = 0; term < 20; term++) {
+      restart(restored);
+    }
+
+    assertIsRefusedUnchanged(world.nodes.get(2));
+  }
+
+  @Test
+  void commitsThatOnlyItsRaftSnapshotHasCountForAMember() {
+    grow(3);
+    MetadataNode intact = world.nodes.get(2);
+    List<byte[]> lagging = intact.committed.read();
+    rollBackAfter(() -> commitBeyondRetention(intact));
+    intact.overwrite(intact.committed, lagging);
+
+    assertIsRefusedUnchanged(intact);
+  }
+
+  @Test
+  void aFollowerRefusesTheCloneOfAnotherFollower() {
+    grow(3);
+    MetadataNode original = followers().get(0);
+    MetadataNode clone = world.addClone(original.directory());
+    world.network.partition(clone.number, original.number);
+    world.network.partition(clone.number, world.leader().number);
+    world.runFor(SOON.toMillis());
+
+    clone.start();
+    world.runFor(LONG_MILLIS);
+
+    assertThat(clone.replica().refusal()).get().asString().contains("a clone");
+  }
+
+  @Test
+  void aMemberThatMissedManyTermsAndSnapshotsRejoinsAsTheDecidingVoter() {
+    grow(3);
+    MetadataNode away = world.nodes.get(0);
+    VoterId before = voterOf(away);
+    away.crash();
+    for (int term = 0; term < 10 + world.settings.snapshotInterval(); term++) {
+      world.nodes.subList(1, 3).forEach(MetadataNode::crash);
+      world.nodes.subList(1, 3).forEach(MetadataNode::start);
+      world.awaitService(SOON);
+    }
+    world.leader().crash();
+
+    away.start();
+
+    world.awaitService(SOON);
+    assertThat(world.running()).hasSize(2);
+    assertThat(voterOf(away)).isEqualTo(before);
+  }
+
+  @Test
+  void aVoterWhoseRaftLogContradictsItsCopyGivesUpItsVote() {
+    grow(1);
+    MetadataNode node = world.leader();
+    List<byte[]> old = node.votes.read();
+    world.awaitService(SOON);
+    node.overwrite(node.votes, old);
+    node.start();
+    world.runFor(SOON.toMillis());
+    assertThat(node.votes.read()).isEmpty();
+
+    recover(node, List.of());
+
+    assertThat(node.cluster().forgotten()).hasSize(1);
+    world.awaitService(SOON);
+  }
+
+  @Test
+  void aRecoveryOfARestoredNodeDoesNotOverwriteANewerCopy() {
+    grow(2);
+    MetadataNode first = world.nodes.get(0);
+    MetadataNode second = world.nodes.get(1);
+    MetadataNode.Directory old = second.directory();
+    world.awaitService(SOON);
+    world.awaitSettled();
+    MetadataNode.Directory newer = second.directory();
+    first.crash();
+    second.restore(old);
+    second.start();
+    recover(second, List.of(first.store()));
+    grow(2);
+
+    second.restore(newer);
+
+    assertIsRefusedUnchanged(second);
+  }
+
+  @Test
+  void aRestoredOnlyVoterYieldsToAMemberThatKeptRunning() {
+    grow(2);
+    MetadataNode voter = world.leader();
+    MetadataNode.Directory old = voter.directory();
+    world.awaitService(SOON);
+    voter.restore(old);
+    world.runFor(SOON.toMillis());
+
+    voter.start();
+    world.runFor(LONG_MILLIS);
+
+    assertThat(world.running()).containsExactly(world.nodes.get(1));
+  }
+
   @Test
   void aBareMajorityWithSlowDisksElectsALeader() {
     grow(3);
@@ -435,6 +585,22 @@ final class MetadataLogTest {
     assertThat(refused.refusal().orElseThrow()).contains("format version", "upgrade it");
     assertThat(refused.isForgotten()).isFalse();
     assertThat(world.leader().cluster().stores()).hasSize(3);
+  }
+
+  @Test
+  void onlyAnUpgradedMajorityRefusesTheFirstRelease() {
+    grow(3);
+    world.nodes.forEach(MetadataNode::crash);
+    MetadataNode old = world.nodes.get(2);
+    old.wipe();
+    old.maxFormatVersion = FormatVersion.FIRST;
+    restart(world.nodes.subList(1, 3));
+    assertThat(old.replica().refusal()).isEmpty();
+
+    restart(world.nodes.subList(0, 1));
+
+    assertThat(old.replica().refusal()).get().asString().contains("0.1.0", "upgrade");
+    assertThat(old.committed.read()).isEmpty();
   }
 
   @Test

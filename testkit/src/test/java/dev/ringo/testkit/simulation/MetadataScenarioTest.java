@@ -29,6 +29,13 @@ final class MetadataScenarioTest {
   }
 
   @Test
+  void noCopyOfADirectoryOverrulesOrDisplacesAnIntactMember() {
+    for (long seed = 1; seed <= 32; seed++) {
+      assertThat(CopyScenario.run(seed, Trace.off())).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  @Test
   void aVoterThatForgetsItsLastWritesIsCaught() {
     Consumer<MetadataNode> lyingDisk =
         node -> node.overwrite(node.votes, node.votes.read().stream().limit(2).toList());

@@ -1,0 +1,71 @@
+package dev.ringo.metadata.log;
+
+import static dev.ringo.metadata.log.Lineage.Match.CONSISTENT;
+import static dev.ringo.metadata.log.Lineage.Match.DIVERGED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.DiskState;
+import dev.ringo.metadata.image.FormatVersion;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.StoreLocation;
+import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class CommittedLogTest {
+
+  private static final MetadataRecord JOIN =
+      new ClusterRecord.RegisterStore(
+          new StoreId(NodeId.random(), 1),
+          new StoreLocation("host:1", 1, "host", "", false, FormatVersion.LATEST),
+          new VoterProgress(new VoterId(1), 1, 0, 0),
+          DiskState.synced(0),
+          0);
+
+  private final CommittedLog log = new CommittedLog(LogSettings.DEFAULT, 1);
+  private final CommittedLog other = new CommittedLog(LogSettings.DEFAULT, 2);
+
+  @Test
+  void aLeaderThatIsRestoredWithinItsTermLacksALaterJoin() {
+    log.append(log.firstEntryOf(1));
+    other.restore(log.snapshot());
+    append(other, JOIN);
+
+    appendBeyondRetention();
+
+    assertThat(log.compare(other.current().lineage())).isEqualTo(DIVERGED);
+  }
+
+  @Test
+  void entriesOfTheFirstReleaseAreComparedWithTheOffsetOfTheUpgrade() {
+    log.append(MetadataEntry.CODEC.encode(MetadataEntry.firstOf(1, 0)));
+    append(log, JOIN);
+    assertThat(log.current().segments())
+        .as("whether a member replays them or has them in its snapshot")
+        .isEqualTo(MetadataSnapshot.NONE.segments());
+    other.restore(log.snapshot());
+
+    log.append(log.firstEntryOf(2));
+    appendBeyondRetention();
+
+    assertThat(log.compare(other.current().lineage())).isEqualTo(CONSISTENT);
+    append(other);
+    assertThat(log.compare(other.current().lineage())).isEqualTo(DIVERGED);
+  }
+
+  private void appendBeyondRetention() {
+    for (int i = 0; i < 2 * LogSettings.DEFAULT.snapshotInterval(); i++) {
+      append(log);
+    }
+  }
+
+  private static void append(CommittedLog to, MetadataRecord... records) {
+    int term = to.current().position().term();
+    to.append(
+        MetadataEntry.CODEC.encode(new MetadataEntry(term, new RequestId(1, 1), List.of(records))));
+  }
+}
