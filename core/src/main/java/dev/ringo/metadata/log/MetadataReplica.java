@@ -538,13 +538,17 @@ public final class MetadataReplica {
   /**
    * A member with a leader yields only if that runs alone, as a copy of an only voter does. One
    * without a leader waits for its own voters if they are more than those of the other history.
+   * None yields to a history that a recovery has replaced.
    */
   private boolean isOutranked(Sender from, Standing other, LogMessage.Objection objection) {
-    if (leader.isPresent()) {
+    boolean isDuplicate = objection instanceof LogMessage.Duplicate;
+    if (!isDuplicate && !from.incarnation().continues(current().incarnation())) {
+      return false;
+    } else if (leader.isPresent()) {
       boolean isAlone = lastVoters.size() == 1 && leader.get().status().running().size() <= 1;
       return isAlone && (other.voters() > 1 || other.uptimeMillis() > standing().uptimeMillis());
     }
-    return objection instanceof LogMessage.Duplicate
+    return isDuplicate
         || !current().incarnation().continues(from.incarnation())
         || other.voters() >= VoterPlan.votersAmong(current().cluster().stores().size());
   }

@@ -423,6 +423,28 @@ final class MetadataLogTest {
   }
 
   @Test
+  void aRecoveredNodeDoesNotYieldToAClientThatKnowsTheLostEntries() {
+    grow(2);
+    MetadataNode lost = world.nodes.get(0);
+    MetadataNode survivor = world.nodes.get(1);
+    MetadataNode client = world.add("", false);
+    survivor.crash();
+    world.awaitService(SOON);
+    lost.crash();
+    world.network.group(client.number, 1);
+    world.runFor(SOON.toMillis());
+    survivor.start();
+    recover(survivor, List.of(lost.store()));
+
+    world.network.heal();
+    world.runFor(5000);
+
+    assertThat(await(survivor, world.ledger::propose)).isEqualTo(ProposalOutcome.APPLIED);
+    world.runFor(LONG_MILLIS);
+    assertThat(world.running()).containsExactly(survivor);
+  }
+
+  @Test
   void aRestoredOnlyVoterYieldsToAMemberThatKeptRunning() {
     grow(2);
     MetadataNode voter = world.leader();
