@@ -33,10 +33,13 @@ public final class Hole {
   }
 
   private static int nextMarked(byte[] entries, int from) {
-    int at = from;
-    while (at < entries.length && !new Frame(entries, at).has(Frame.HOLE)) {
-      at += new Frame(entries, at).length();
+    for (int at = from;
+        at <= entries.length - Frame.OVERHEAD;
+        at += new Frame(entries, at).length()) {
+      if (new Frame(entries, at).has(Frame.HOLE)) {
+        return at;
+      }
     }
-    return at;
+    return entries.length;
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.replica.blob.BlobHost;
@@ -276,6 +278,12 @@ public abstract class ReplicaOnDisk {
     for (String log : List.of("commit-0", "commit-1")) {
       Files.deleteIfExists(directory.resolve(log));
     }
+  }
+
+  /** Deletes the heads of a running node's replica, including those that are still buffered. */
+  public static void deleteHeads(ActorSystem<?> system, ChunkId chunk) throws IOException {
+    FileJournal.completeHeads(system, chunk.directoryName());
+    Files.delete(FileJournal.directory(system).resolve(chunk.directoryName()).resolve("heads"));
   }
 
   /** Overwrites a part of a file with zeros, as far as the file goes. */

@@ -252,6 +252,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     Path lost = directory.resolve("rdomain-" + CHUNK.id());
     Files.delete(lost.resolve("data"));
     Files.delete(lost.resolve("info"));
+    Files.delete(lost.resolve("heads"));
     Files.delete(lost);
 
     start();

@@ -429,6 +429,8 @@ final class MultipartUploadsTest {
           FileJournal.directory(cluster.system(node))
               .resolve(chunk.directoryName())
               .resolve("data");
+      FileJournal.completeHeads(cluster.system(node), chunk.directoryName());
+      Files.delete(data.resolveSibling("heads"));
       try (RandomAccessFile file = new RandomAccessFile(data.toFile(), "rw")) {
         file.seek(Files.readString(data, StandardCharsets.ISO_8859_1).lastIndexOf(key));
         file.write(0);

@@ -34,6 +34,7 @@ public final class Damage {
   /** The damaged entries that none of the {@link #sources} can provide. */
   private final BitSet unfound = new BitSet();
 
+  private final BitSet dead = new BitSet();
   private Set<ReplicaId> sources = Set.of();
   private volatile int count;
   private final AtomicBoolean hasGrown = new AtomicBoolean();
@@ -93,6 +94,20 @@ public final class Damage {
 
   public synchronized boolean isUnfound(long index) {
     return unfound.get((int) index);
+  }
+
+  /** Records that later entries have superseded some, so that their damage does no harm. */
+  public synchronized void markDead(BitSet indexes) {
+    dead.or(indexes);
+  }
+
+  public synchronized boolean isDead(long index) {
+    return dead.get((int) index);
+  }
+
+  /** Returns the number of damaged entries that are dead. */
+  public synchronized long deadCount() {
+    return dead.stream().filter(entries::get).count();
   }
 
   /** Returns the indexes of the unfound entries. */

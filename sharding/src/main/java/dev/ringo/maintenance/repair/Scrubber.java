@@ -446,7 +446,10 @@ public final class Scrubber {
   /** Checks earlier damage again, and counts the damage that persists and belongs to no entry. */
   private void recheck() {
     damagedBlobs.keySet().removeIf(value -> !hasReplica(value.chunk()) || isErased(value));
-    long broken = damagedBlobs.size();
+    long broken =
+        damagedBlobs.entrySet().stream()
+            .filter(it -> !isDead(it.getKey().chunk(), it.getValue()))
+            .count();
     for (Map.Entry<ChunkId, List<Span>> replica : damagedSpans.entrySet()) {
       List<Span> damaged = replica.getValue();
       damaged
@@ -551,6 +554,7 @@ public final class Scrubber {
                     replica -> {
                       UnfoundEntries entries =
                           UnfoundEntries.judge(replica, indexes, local.erased(), rewriter);
+                      replica.stored().damage().markDead(entries.dead());
                       live.addAll(entries.live(MAX_NAMED - live.size()));
                       if (!entries.erased().isEmpty() || !entries.dead().isEmpty()) {
                         removals.add(() -> removeSuperseded(entries));
@@ -675,6 +679,10 @@ public final class Scrubber {
         .flatMap(batches -> local.erased().without(replica.info(), batches).stream())
         .filter(it -> it.first() == index && it.epoch().equals(replica.log().epochAt(index)))
         .findFirst();
+  }
+
+  private boolean isDead(ChunkId chunk, long index) {
+    return local.replicaOf(chunk).filter(it -> it.stored().damage().isDead(index)).isPresent();
   }
 
   private boolean isErased(DamagedBlob value) {

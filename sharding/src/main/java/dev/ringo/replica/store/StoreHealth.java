@@ -3,6 +3,7 @@ package dev.ringo.replica.store;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.StoredLog;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -32,7 +33,7 @@ public final class StoreHealth {
    *     replica has to be repaired; empty if it can
    * @param freeBytes bytes that the node may still write
    * @param repaired damaged locations that were repaired since the start
-   * @param damaged locations that are known to be damaged and are not repaired yet
+   * @param damaged locations that are known to be damaged and are neither repaired nor superseded
    * @param differing entries that are intact in the replica here and in another one, but not equal
    * @param quarantined replicas that were quarantined since the start
    */
@@ -240,6 +241,7 @@ public final class StoreHealth {
     long damaged = unattributedDamage.get();
     for (PublishedReplica replica : replicas) {
       damaged += replica.entries().damageCount();
+      damaged -= replica.entries() instanceof StoredLog log ? log.damage().deadCount() : 0;
     }
     // Unlike a FileStore, a File needs no file descriptor to report its space.
     File disk = FileJournal.directory(system).toFile();

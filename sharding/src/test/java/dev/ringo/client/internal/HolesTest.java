@@ -95,6 +95,15 @@ final class HolesTest {
         .isEqualTo(bytes("again"));
     await(store.delete(bucket, "native", Optional.empty(), WriteOptions.DEFAULT));
     awaitNamed();
+    Awaitility.await("the removal of the holes")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                Services.of(cluster.system(0))
+                    .local()
+                    .replicaOf(ChunkId.of(0, NAME))
+                    .filter(it -> !it.stored().isDamaged())
+                    .isPresent());
     assertThat(
             await(cluster.client(0).domain(NAME).entries().runWith(Sink.seq(), cluster.system(0))))
         .hasSize(3);

@@ -15,6 +15,7 @@ import dev.ringo.model.CreateOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
@@ -53,8 +54,9 @@ final class IrreparableDamageTest {
         assertThat(await(client.put(NAME, bytes(key), value, PutOptions.within(AWAIT_TIMEOUT))))
             .isInstanceOf(PutResult.Stored.class);
       }
-      for (Path replica : replicas) {
-        damage(replica);
+      for (int node = 0; node < nodes; node++) {
+        ReplicaOnDisk.deleteHeads(cluster.system(node + 1), ChunkId.of(0, NAME));
+        damage(replicas.get(node));
       }
       client.scrub();
       awaitDamage(client, damaged -> damaged >= 3);

@@ -241,10 +241,9 @@ final class OfflineChunksTest {
       ReplicaOnDisk.zero(headless, 0, offsetOf("second", headless));
       ReplicaOnDisk.zero(events, offsetOf("second", events), offsetOf("second", events) + 4);
       ReplicaOnDisk.zero(snapshotsIn(partition(node, snapshot)).get(0), 0, 4096);
-      Files.deleteIfExists(data.resolveSibling("heads"));
-      Files.deleteIfExists(headless.resolveSibling("heads"));
+
       byte[] damaged = Files.readAllBytes(data);
-      restartWithoutCommitLog(node, 4);
+      restartWithoutSecondCopies(node, 4);
 
       assertThat(awaitHealth(it -> true).advice().orElseThrow().command()).contains("accept-loss");
       RingoClient client = cluster.client(1);
@@ -318,13 +317,16 @@ final class OfflineChunksTest {
           text.substring(0, text.indexOf(key)),
           StandardCharsets.ISO_8859_1);
     }
-    restartWithoutCommitLog(node, replicas.length);
+    restartWithoutSecondCopies(node, replicas.length);
   }
 
-  private void restartWithoutCommitLog(NodeDirectory node, int offline) throws Exception {
+  private void restartWithoutSecondCopies(NodeDirectory node, int offline) throws Exception {
     // A busy node has overwritten these records.
     Files.delete(node.path().resolve("commit-0"));
     Files.delete(node.path().resolve("commit-1"));
+    for (Path replica : ChunkFile.in(node.path())) {
+      Files.deleteIfExists(replica.resolve("heads"));
+    }
     cluster.join(node);
     awaitHealth(it -> it.unavailable() == offline);
   }

@@ -93,6 +93,7 @@ final class StorageFaultsTest {
       Files.write(
           data, Arrays.copyOf(Files.readAllBytes(data), (int) Files.size(dataOf(old, name))));
     }
+    Files.delete(dataOf(nodes.get(0).path(), DOMAIN).resolveSibling("heads"));
     // A busy node has overwritten these records.
     Files.delete(nodes.get(0).path().resolve("commit-0"));
     Files.delete(nodes.get(0).path().resolve("commit-1"));
@@ -164,6 +165,7 @@ final class StorageFaultsTest {
   @Test
   void twoUnreadableReplicasAreRebuiltFromTheThird() throws Exception {
     for (int node = 0; node < 2; node++) {
+      ReplicaOnDisk.deleteHeads(system(node), ChunkId.of(0, DOMAIN));
       for (DomainName name : List.of(DOMAIN, TABLE)) {
         ReplicaOnDisk.zero(dataOf(nodes.get(node).path(), name), 0, 4096);
         Services.of(system(node))

@@ -173,6 +173,7 @@ final class PassivationTest extends ReplicaOnDisk {
     claimant.receiveMessage(LIMIT);
     claimant.stop();
     awaitPassivated(1);
+    Files.delete(file("heads"));
     Files.write(file("data"), earlier);
 
     host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, EPOCH), testKit.system().ignoreRef()));
@@ -322,6 +323,7 @@ final class PassivationTest extends ReplicaOnDisk {
   void activationDoesNotMistakeADamagedLastEventForATornWrite() throws IOException {
     passivate(false);
     long length = Files.size(file("data"));
+    Files.delete(file("heads"));
     zero(file("data"), length - 40, length);
     PublishedReplica before = replica();
     host.tell(new ReplicaHost.Reload(CHUNK.id()));

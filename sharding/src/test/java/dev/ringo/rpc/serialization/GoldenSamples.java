@@ -285,7 +285,8 @@ final class GoldenSamples {
             ReplicaReader.ReadStatus.BUSY,
             ReplicaReader.ReadStatus.UNAVAILABLE,
             ReplicaReader.ReadStatus.DAMAGED,
-            ReplicaReader.ReadStatus.UNSORTED),
+            ReplicaReader.ReadStatus.UNSORTED,
+            ReplicaReader.ReadStatus.LOST),
         GoldenSamples::readReply);
     samples.put(
         "owner-read",
@@ -417,7 +418,11 @@ final class GoldenSamples {
     addEach(
         samples,
         "blob-pull-reply",
-        List.of(BlobHost.Outcome.COMPLETE, BlobHost.Outcome.NOT_FOUND, BlobHost.Outcome.NO_SPACE),
+        List.of(
+            BlobHost.Outcome.COMPLETE,
+            BlobHost.Outcome.NOT_FOUND,
+            BlobHost.Outcome.NO_SPACE,
+            BlobHost.Outcome.UNFOUND),
         outcome -> new BlobHost.Pulled(NODE, CHUNK, "value-1-2", outcome));
   }
 

@@ -127,6 +127,7 @@ final class RepairIT {
 
   /** Damages trailers beyond repair, so that the contents of the file are unknown. */
   private static void breakTrailers(Path file) throws IOException {
+    Files.delete(file.resolveSibling("heads"));
     byte[] bytes = Files.readAllBytes(file);
     for (int at = 0; at < bytes.length; ) {
       Frame frame = Frame.at(bytes, at);
