@@ -36,10 +36,11 @@ public record DefaultRetention(Retention.Mode mode, Period period) {
 
   /**
    * Adds a bucket's default to the metadata of a put. It is stored as a period, so that a retry has
-   * the same content.
+   * the same content. An imported version gets none: it has the lock of its original.
    */
   public static Metadata apply(RetentionPolicy policy, Metadata metadata) {
     return of(policy)
+        .filter(any -> Attributes.of(metadata).modified().isEmpty())
         .map(
             rule ->
                 Attributes.of(metadata)

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Spec;
       "Run the same command again to store the new and changed files of a directory, or to"
           + " resume the import of a file, whose progress is saved in"
           + " SOURCE.ringo-import.",
-      "s3://BUCKET copies a bucket of another store with its versions, metadata, tags, locks and settings. It takes that store's credentials from the AWS variables or profile, and can run again to copy what is new."
+      "s3://BUCKET copies a bucket of another store with its versions, metadata, tags, locks and settings. It takes that store's credentials from the AWS variables or profile, and can run again to copy what has changed. It fails if a difference remains."
     },
     footer = {
       "  ringo import s3://photos --endpoint http://minio:9000",
@@ -81,8 +83,22 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--delete",
-      description = "Permanently removes the objects and versions that s3://BUCKET does not have.")
+      description =
+          "Permanently removes the objects, versions and settings that s3://BUCKET does not have.")
   private boolean removesExtra;
+
+  @Option(
+      names = "--decrypt",
+      description = "Copies the encrypted objects of s3://BUCKET, which Ringo stores as plaintext.")
+  private boolean decrypts;
+
+  @Option(
+      names = "--skip-setting",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "The settings of s3://BUCKET that may differ in Ringo, such as policy,notifications.")
+  private Set<BucketImport.Setting> skipped = EnumSet.noneOf(BucketImport.Setting.class);
 
   @Mixin private SourceOptions options;
   @Mixin private DirectoryOptions directoryOptions;
@@ -99,8 +115,9 @@ public final class ImportCommand implements Callable<Integer> {
       return ExitCode.OK;
     } else if (source == null) {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'SOURCE'");
-    } else if (endpoint.isPresent() || removesExtra) {
-      throw CommandFailure.usage("--endpoint and --delete need the source s3://BUCKET");
+    } else if (endpoint.isPresent() || removesExtra || decrypts || !skipped.isEmpty()) {
+      throw CommandFailure.usage(
+          "--endpoint, --delete, --decrypt and --skip-setting need the source s3://BUCKET");
     }
     Optional<Path> path = path();
     if (path.filter(Files::isDirectory).isPresent()) {
@@ -126,14 +143,17 @@ public final class ImportCommand implements Callable<Integer> {
       throw CommandFailure.usage("s3://" + bucket + ": name a whole bucket, without a prefix");
     }
     BucketImport.Result result =
-        BucketImport.run(endpoint, bucket, gateway, source == null ? bucket : domain, removesExtra);
+        BucketImport.run(
+            endpoint,
+            bucket,
+            gateway,
+            source == null ? bucket : domain,
+            new BucketImport.Options(removesExtra, decrypts, skipped));
     json.report(
         "imported: %d versions, %d in total"
                 .formatted(result.copied(), result.copied() + result.unchanged())
             + (result.removed() > 0 ? "; removed " + result.removed() : "")
-            + (result.extra() > 0
-                ? "; " + result.extra() + " are only in Ringo, and --delete removes them"
-                : ""),
+            + (result.extra() > 0 ? "; " + result.extra() + " are listed only in Ringo" : ""),
         Json.object(
             "imported",
             result.copied(),

@@ -1,80 +1,95 @@
 package dev.ringo.node.s3;
 
+import static dev.ringo.node.s3.VersionCopier.verify;
+
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
-import software.amazon.awssdk.services.s3.model.ExpirationStatus;
-import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
-import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Copies a bucket of another S3 store into Ringo. It keeps no state: each run compares the two
- * listings, and copies what is missing.
+ * listings, and copies what is missing. Every difference that remains counts as a failure.
  */
 public final class BucketImport {
 
-  private static final int PARALLELISM = 8;
+  static final String ENCRYPTED =
+      "the source is encrypted, and Ringo would store plaintext; --decrypt accepts that";
 
-  /** After so many keys have failed in a row, the cause is not in the keys. */
-  private static final int MAX_FAILURES_IN_A_ROW = 100;
+  private static final int PARALLELISM = 8;
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  /** The settings of a bucket that are compared. */
+  public enum Setting {
+    VERSIONING,
+    LOCK,
+    TAGS,
+    CORS,
+    LIFECYCLE,
+    POLICY,
+    ACL,
+    NOTIFICATIONS,
+    REPLICATION,
+    WEBSITE,
+    LOGGING
+  }
+
+  /**
+   * What an import may do.
+   *
+   * @param deletes whether it removes the versions and settings that only Ringo has
+   * @param decrypts whether it copies encrypted objects, as plaintext
+   */
+  public record Options(boolean deletes, boolean decrypts, Set<Setting> skipped) {}
 
   /**
    * The numbers of versions.
    *
-   * @param extra those that only Ringo has
-   * @param failed the number of keys and settings
+   * @param extra those that only Ringo lists
+   * @param failed the number of errors that were printed
    */
-  public record Result(long copied, long unchanged, long removed, long extra, long failed) {
-    private static final Result NONE = new Result(0, 0, 0, 0, 0);
-    private static final Result FAILURE = new Result(0, 0, 0, 0, 1);
-
-    private Result plus(Result other) {
-      return new Result(
-          copied + other.copied,
-          unchanged + other.unchanged,
-          removed + other.removed,
-          extra + other.extra,
-          failed + other.failed);
-    }
-  }
+  public record Result(long copied, long unchanged, long removed, long extra, long failed) {}
 
   private final RemoteBucket source;
   private final RemoteBucket target;
-  private final boolean removesExtra;
+  private final Options options;
   private final Progress progress = new Progress(Progress.Unit.BYTES);
-  private Result result = Result.NONE;
-  private int failuresInARow;
+  private final LongAdder copied = new LongAdder();
+  private final LongAdder unchanged = new LongAdder();
+  private final LongAdder removed = new LongAdder();
+  private final LongAdder extra = new LongAdder();
+  private final LongAdder failed = new LongAdder();
 
-  private BucketImport(RemoteBucket source, RemoteBucket target, boolean removesExtra) {
+  private BucketImport(RemoteBucket source, RemoteBucket target, Options options) {
     this.source = source;
     this.target = target;
-    this.removesExtra = removesExtra;
+    this.options = options;
   }
 
   /**
    * Runs an import, and prints each key or setting that fails.
    *
    * @param endpoint of the source; empty for the SDK's default
-   * @param removesExtra whether the versions that only Ringo has are removed
    */
   public static Result run(
-      Optional<URI> endpoint, String from, GatewayClient gateway, String to, boolean removesExtra)
+      Optional<URI> endpoint, String from, GatewayClient gateway, String to, Options options)
       throws IOException {
     // The SDK would not understand the gateway's own errors, such as that of a wrong token.
     gateway.get(Paths.HEALTH).text();
@@ -82,8 +97,7 @@ public final class BucketImport {
             S3Clients.create(
                 endpoint, S3Clients.defaultCredentials(), new ExecutionInterceptor() {});
         S3Client ringo = S3Clients.forGateway(gateway)) {
-      return new BucketImport(
-              new RemoteBucket(other, from), new RemoteBucket(ringo, to), removesExtra)
+      return new BucketImport(new RemoteBucket(other, from), new RemoteBucket(ringo, to), options)
           .run();
     } catch (SdkException e) {
       throw CommandFailure.failed(reasonOf(e));
@@ -98,159 +112,137 @@ public final class BucketImport {
           "s3://%s cannot be listed: %s (check --endpoint and AWS_ACCESS_KEY_ID)"
               .formatted(source.name(), reasonOf(e)));
     }
+    verify(options.decrypts() || !source.isEncrypted(), ENCRYPTED);
     Optional<BucketVersioningStatus> versioning = source.versioning();
-    Optional<ObjectLockConfiguration> lock = source.objectLock();
+    boolean hasLock = source.objectLock().isPresent();
     target.s3().createBucket(it -> it.bucket(target.name()));
-    versioning.ifPresent(any -> target.setVersioning(BucketVersioningStatus.ENABLED));
-    if (lock.isPresent() && target.objectLock().isEmpty()) {
-      target.setObjectLock(
-          ObjectLockConfiguration.builder().objectLockEnabled(ObjectLockEnabled.ENABLED).build());
+    SettingCopier settings = new SettingCopier(source, target, options.deletes());
+    if (!options.skipped().contains(Setting.POLICY)) {
+      settings.removeOtherPolicy();
     }
+    Optional<BucketVersioningStatus> own = target.versioning().or(() -> versioning);
+    // While it is suspended, a copy would replace another version.
+    own.ifPresent(any -> target.setVersioning(BucketVersioningStatus.ENABLED));
+    if (hasLock && target.objectLock().isEmpty()) {
+      target.setDefaultRetention(Optional.empty());
+    }
+    // First, as other rules could expire the copies.
+    copySetting(settings, Setting.LIFECYCLE);
     try {
-      copyKeys(versioning.isPresent(), target.versioning().isPresent());
+      copyKeys(versioning.isPresent(), own.isPresent());
     } finally {
       progress.clear();
     }
-    // Last, as a default retention would lock the versions that had none.
-    if (result.failed() == 0) {
-      versioning.ifPresent(target::setVersioning);
-      copySettings(lock);
+    own.filter(any -> !hasLock).ifPresent(target::setVersioning);
+    Stream.of(Setting.values())
+        .filter(it -> it != Setting.LIFECYCLE)
+        .forEach(it -> copySetting(settings, it));
+    return new Result(copied.sum(), unchanged.sum(), removed.sum(), extra.sum(), failed.sum());
+  }
+
+  private void copySetting(SettingCopier settings, Setting setting) {
+    if (!options.skipped().contains(setting)) {
+      attempt(
+          "setting " + setting.name().toLowerCase(Locale.ROOT),
+          () -> settings.copy(setting, extra.sum() > 0));
     }
-    return result;
   }
 
   private void copyKeys(boolean isSourceVersioned, boolean isTargetVersioned) throws IOException {
-    VersionListing originals = new VersionListing(source.s3(), source.name(), isSourceVersioned);
-    VersionListing copies = new VersionListing(target.s3(), target.name(), isTargetVersioned);
+    Consumer<String> unsorted =
+        key -> report(key, "it is listed out of order: copy it with another tool");
+    VersionListing originals =
+        new VersionListing(source.s3(), source.name(), isSourceVersioned, unsorted);
+    VersionListing copies =
+        new VersionListing(target.s3(), target.name(), isTargetVersioned, unsorted);
     Supplier<Optional<String>> next =
         () ->
             Stream.of(originals.nextKey(), copies.nextKey())
                 .flatMap(Optional::stream)
                 .min(VersionListing.KEY_ORDER);
-    try (Connections<Result> connections = new Connections<>(PARALLELISM, this::add)) {
+    try (Connections<Boolean> connections = new Connections<>(PARALLELISM, succeeded -> {})) {
       for (Optional<String> key = next.get(); key.isPresent(); key = next.get()) {
         String name = key.get();
-        KeyDifference difference = KeyDifference.between(originals.take(name), copies.take(name));
-        connections.send(() -> attempt(name, () -> copyKey(difference, isTargetVersioned)));
+        // Some stores list their delete markers apart.
+        List<ListedVersion> wanted =
+            originals.take(name).stream().sorted(ListedVersion.OLDEST_FIRST).toList();
+        List<ListedVersion> actual = copies.take(name);
+        connections.send(
+            () -> attempt(name, () -> copyKey(name, wanted, actual, isTargetVersioned)));
       }
       connections.awaitAll();
     }
   }
 
-  private void add(Result more) {
-    result = result.plus(more);
-    failuresInARow = more.failed() == 0 ? 0 : failuresInARow + 1;
-    if (failuresInARow == MAX_FAILURES_IN_A_ROW) {
-      throw CommandFailure.failed(
-          "too many keys have failed; correct the errors above and run the command again");
+  private void copyKey(
+      String key, List<ListedVersion> wanted, List<ListedVersion> actual, boolean isVersioned) {
+    long unlisted = actual.stream().filter(ListedVersion.looksLikeAny(wanted).negate()).count();
+    extra.add(unlisted);
+    verify(
+        !wanted.isEmpty() || !source.has(key),
+        "the source has it but does not list it, so its copy is kept and not compared");
+    VersionCopier copier = new VersionCopier(source, target, options.decrypts(), progress);
+    KeyDifference difference = KeyDifference.between(wanted, actual, copier::isCopy);
+    List<ListedVersion> replaced = difference.replaced();
+    verify(
+        replaced.stream().noneMatch(copier::isLocked),
+        "Ringo has another history, with a locked version: release it there");
+    verify(
+        options.deletes() || replaced.isEmpty(),
+        "Ringo has other metadata or lacks an older version; --delete copies it again");
+    verify(
+        options.deletes() || !difference.hidesNewer(),
+        "Ringo has a newer version; --delete replaces it");
+    unchanged.add(difference.copies().size());
+    for (ListedVersion version : difference.missing()) {
+      copier.copy(version);
+      copied.increment();
     }
-  }
-
-  private Result copyKey(KeyDifference difference, boolean isTargetVersioned) {
-    if (!difference.isAppendable()) {
-      throw CommandFailure.failed(
-          "Ringo lacks an older version, which cannot be inserted: remove the key's versions in Ringo");
-    } else if (difference.hidesNewer() && !removesExtra) {
-      throw CommandFailure.failed("Ringo has a newer version; --delete replaces it");
-    }
-    VersionCopier copier = new VersionCopier(source, target, progress);
-    difference.missing().forEach(copier::copy);
     // Without versioning, the copy has replaced it.
-    List<ListedVersion> extra =
-        isTargetVersioned || difference.missing().isEmpty() ? difference.extra() : List.of();
-    List<ListedVersion> removed = removesExtra ? extra : List.of();
-    removed.forEach(
-        version ->
-            target
-                .s3()
-                .deleteObject(
-                    it ->
-                        it.bucket(target.name())
-                            .key(version.key())
-                            .versionId(version.idParameter())));
+    List<ListedVersion> left = isVersioned || wanted.isEmpty() ? difference.extra() : List.of();
+    boolean isRemoved = attempt(key, () -> left.forEach(this::remove));
+    extra.add(isRemoved ? -unlisted : 0);
+    // Of two versions that look the same, the wrong one could be locked.
+    Predicate<ListedVersion> isAmbiguous = ListedVersion.looksLikeAny(isRemoved ? List.of() : left);
     difference
         .copies()
         .forEach(
             (original, copy) -> {
-              if (!original.isMarker()) {
-                copier.update(original, copy);
-                progress.add(original.size());
+              if (!copy.isMarker() && !isAmbiguous.test(copy)) {
+                attempt(key, () -> copier.update(original, copy));
               }
             });
-    return new Result(
-        difference.missing().size(),
-        difference.copies().size(),
-        removed.size(),
-        extra.size() - removed.size(),
-        0);
   }
 
-  private void copySettings(Optional<ObjectLockConfiguration> lock) {
-    S3Client to = target.s3();
-    lock.ifPresent(target::setObjectLock);
-    copySetting(
-        "the bucket's tags",
-        of -> of.s3().getBucketTagging(it -> it.bucket(of.name())).tagSet(),
-        tags ->
-            to.putBucketTagging(it -> it.bucket(target.name()).tagging(all -> all.tagSet(tags))));
-    copySetting(
-        "the CORS rules",
-        of -> of.s3().getBucketCors(it -> it.bucket(of.name())).corsRules(),
-        rules ->
-            to.putBucketCors(
-                it -> it.bucket(target.name()).corsConfiguration(all -> all.corsRules(rules))));
-    // If both stores expired versions, their histories would differ at the next run.
-    copySetting(
-        "the lifecycle rules (disabled until you enable them)",
-        of ->
-            of.s3().getBucketLifecycleConfiguration(it -> it.bucket(of.name())).rules().stream()
-                .map(rule -> rule.toBuilder().status(ExpirationStatus.DISABLED).build())
-                .toList(),
-        rules ->
-            to.putBucketLifecycleConfiguration(
-                it -> it.bucket(target.name()).lifecycleConfiguration(all -> all.rules(rules))));
-    copySetting(
-        "the policy for public access",
-        of -> of.s3().getBucketPolicy(it -> it.bucket(of.name())).policy(),
-        policy -> {
-          if (result.extra() > 0) {
-            throw CommandFailure.failed(
-                "it would publish objects that only Ringo has: set it yourself");
-          }
-          to.putBucketPolicy(
-              it ->
-                  it.bucket(target.name())
-                      .policy(policy.replace(":::" + source.name(), ":::" + target.name())));
-        });
+  private void remove(ListedVersion version) {
+    verify(options.deletes(), "a version is only in Ringo; --delete removes it");
+    target.remove(version);
+    removed.increment();
   }
 
-  /** Copies a setting, unless the target has its own. */
-  private <T> void copySetting(String name, Function<RemoteBucket, T> read, Consumer<T> write) {
-    add(
-        attempt(
-            name,
-            () -> {
-              Optional<T> setting = RemoteBucket.ifSet(() -> read.apply(source));
-              if (setting.isPresent() && RemoteBucket.ifSet(() -> read.apply(target)).isEmpty()) {
-                write.accept(setting.get());
-                System.err.println("ringo import: copied " + name);
-              }
-              return Result.NONE;
-            }));
-  }
-
-  /** Reports a refusal and continues. A store that stays unreachable ends the import. */
-  private Result attempt(String subject, Supplier<Result> step) {
+  /**
+   * Reports a failure and returns false. Only a store that is full or unreachable ends the import.
+   */
+  private boolean attempt(String subject, Runnable step) {
     try {
-      return step.get();
-    } catch (S3Exception | CommandFailure e) {
-      progress.clear();
-      System.err.println("ringo import: " + subject + ": " + reasonOf(e));
-      return Result.FAILURE;
-    } catch (SdkException | UncheckedIOException e) {
-      throw CommandFailure.failed(
-          subject + ": " + reasonOf(e) + "; run the command again to resume");
+      step.run();
+      return true;
+    } catch (RuntimeException e) {
+      report(subject, reasonOf(e));
+      verify(
+          !(e instanceof S3Exception refused && refused.statusCode() == INSUFFICIENT_STORAGE),
+          "Ringo is full; add space and run the command again");
+      verify(
+          e instanceof CommandFailure || (source.isReachable() && target.isReachable()),
+          "a bucket is no longer reachable; run the command again to resume");
+      return false;
     }
+  }
+
+  private void report(String subject, String reason) {
+    failed.increment();
+    progress.clear();
+    System.err.println("ringo import: " + subject + ": " + reason);
   }
 
   private static String reasonOf(RuntimeException failure) {

@@ -6,51 +6,44 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.BiPredicate;
 
 /**
- * How the versions of a key in the source and in the target differ. Lists are oldest first. Pure.
+ * How the versions of a key in the source and in the target differ. Appending the missing ones and
+ * removing the extra ones makes the histories equal. Lists are oldest first.
  *
- * @param copies the target's version for each that it has of the source
- * @param missing those that only the source has
- * @param extra those that only the target has
- * @param isAppendable whether the missing versions follow all that were copied
+ * @param copies the target's version for each of the source's, up to the first that is missing
+ * @param missing that one and all later ones, as a version cannot be inserted
+ * @param extra the target's other versions
  */
 record KeyDifference(
     Map<ListedVersion, ListedVersion> copies,
     List<ListedVersion> missing,
-    List<ListedVersion> extra,
-    boolean isAppendable) {
+    List<ListedVersion> extra) {
 
-  static KeyDifference between(List<ListedVersion> source, List<ListedVersion> target) {
-    Map<String, Deque<ListedVersion>> unmatched =
-        target.stream()
-            .collect(
-                Collectors.groupingBy(
-                    ListedVersion::fingerprint, Collectors.toCollection(ArrayDeque::new)));
+  /** Asks {@code isCopy} only about versions with content that look the same in the listings. */
+  static KeyDifference between(
+      List<ListedVersion> source,
+      List<ListedVersion> target,
+      BiPredicate<ListedVersion, ListedVersion> isCopy) {
     Map<ListedVersion, ListedVersion> copies = new LinkedHashMap<>();
-    List<ListedVersion> missing = new ArrayList<>();
-    boolean isAppendable = true;
-    for (ListedVersion version : source) {
-      Deque<ListedVersion> alike =
-          unmatched.getOrDefault(version.fingerprint(), new ArrayDeque<>());
-      // Among equal versions of one second, the current one must stay current.
-      ListedVersion copy = version.isLatest() ? alike.pollLast() : alike.pollFirst();
-      if (copy == null) {
-        missing.add(version);
+    Deque<ListedVersion> missing = new ArrayDeque<>(source);
+    List<ListedVersion> extra = new ArrayList<>();
+    for (ListedVersion version : target) {
+      if (!missing.isEmpty()
+          && missing.element().fingerprint().equals(version.fingerprint())
+          && (version.isMarker() || isCopy.test(missing.element(), version))) {
+        copies.put(missing.remove(), version);
       } else {
-        copies.put(version, copy);
-        isAppendable &= missing.isEmpty();
+        extra.add(version);
       }
     }
-    return new KeyDifference(
-        copies,
-        missing,
-        unmatched.values().stream()
-            .flatMap(Deque::stream)
-            .sorted(ListedVersion.OLDEST_FIRST)
-            .toList(),
-        isAppendable);
+    return new KeyDifference(copies, List.copyOf(missing), extra);
+  }
+
+  /** Returns the extra versions that would be copied again. */
+  List<ListedVersion> replaced() {
+    return extra.stream().filter(ListedVersion.looksLikeAny(missing)).toList();
   }
 
   /** Whether copying would replace or hide a newer version that only the target has. */

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ChecksumMode;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
+import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
+import software.amazon.awssdk.services.s3.model.ObjectLockRule;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.Tag;
 
@@ -43,17 +47,61 @@ record RemoteBucket(S3Client s3, String name) {
         .filter(it -> it.objectLockEnabled() != null);
   }
 
-  void setObjectLock(ObjectLockConfiguration lock) {
-    s3.putObjectLockConfiguration(it -> it.bucket(name).objectLockConfiguration(lock));
+  /** Also enables object lock, for good. */
+  void setDefaultRetention(Optional<ObjectLockRule> rule) {
+    ObjectLockConfiguration.Builder lock =
+        ObjectLockConfiguration.builder().objectLockEnabled(ObjectLockEnabled.ENABLED);
+    rule.ifPresent(lock::rule);
+    s3.putObjectLockConfiguration(it -> it.bucket(name).objectLockConfiguration(lock.build()));
   }
 
-  HeadObjectResponse head(ListedVersion version) {
-    return s3.headObject(
-        it ->
-            it.bucket(name)
-                .key(version.key())
-                .versionId(version.idParameter())
-                .ifMatch(version.quotedEtag()));
+  /** Whether the store says that it encrypts new objects. */
+  boolean isEncrypted() {
+    try {
+      var setting =
+          s3.getBucketEncryption(it -> it.bucket(name)).serverSideEncryptionConfiguration();
+      return setting != null && !setting.rules().isEmpty();
+    } catch (S3Exception unsetOrDenied) {
+      return false;
+    }
+  }
+
+  boolean isReachable() {
+    try {
+      s3.headBucket(it -> it.bucket(name));
+      return true;
+    } catch (SdkException e) {
+      return false;
+    }
+  }
+
+  VersionHead head(ListedVersion version) {
+    return VersionHead.of(
+        s3.headObject(
+            it ->
+                it.bucket(name)
+                    .key(version.key())
+                    .versionId(version.idParameter())
+                    .checksumMode(ChecksumMode.ENABLED)
+                    // MinIO lists an encrypted directory object with another ETag.
+                    .ifMatch(version.size() == 0 ? null : version.quotedEtag())));
+  }
+
+  /** Whether a key has any version, even a delete marker, whatever the listing says. */
+  boolean has(String key) {
+    try {
+      s3.headObject(it -> it.bucket(name).key(key));
+      return true;
+    } catch (NoSuchKeyException e) {
+      return e.awsErrorDetails()
+          .sdkHttpResponse()
+          .matchingHeaders("x-amz-delete-marker")
+          .contains("true");
+    }
+  }
+
+  void remove(ListedVersion version) {
+    s3.deleteObject(it -> it.bucket(name).key(version.key()).versionId(version.idParameter()));
   }
 
   Set<Tag> tags(ListedVersion version) {

@@ -108,6 +108,8 @@ public final class S3Clients {
             client ->
                 client
                     .retryStrategy(retryStrategy())
+                    // Responses pass these from last to first.
+                    .addExecutionInterceptor(new XmlReplies())
                     .addExecutionInterceptor(new ContentLengthCheck())
                     .addExecutionInterceptor(guard));
   }

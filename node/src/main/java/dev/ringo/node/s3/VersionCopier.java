@@ -1,29 +1,28 @@
 package dev.ringo.node.s3;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.api.ImportHeaders;
+import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Progress;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,29 +30,59 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetention;
+import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.Tag;
 
 /**
- * Copies versions into Ringo, as streams. A version appears only after its content has been
- * verified. Thread-safe.
+ * Compares the versions of one key, and copies them into Ringo as streams. A version appears only
+ * after its content has been verified. Not thread-safe.
  */
-record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress) {
+final class VersionCopier {
 
   private static final Pattern MD5_ETAG = Pattern.compile("(\\p{XDigit}{32})(?:-(\\d{1,5}))?");
-  private static final Pattern METADATA =
-      Pattern.compile(
-          "cache-control|content-(disposition|encoding|language|type)|expires|x-amz-meta-.+");
-  private static final Pattern ENCODED_WORD =
-      Pattern.compile("(?i)=\\?UTF-8\\?([BQ])\\?([^?]*)\\?=(\\s+(?==\\?))?");
   private static final long MAX_PUT_BYTES = 5L << 30;
   private static final long RANGE_BYTES = 1L << 30;
+
+  private final RemoteBucket source;
+  private final RemoteBucket target;
+  private final boolean decrypts;
+  private final Progress progress;
+  private final Map<ListedVersion, VersionHead> originals = new HashMap<>();
+  private final Map<ListedVersion, VersionHead> copies = new HashMap<>();
+
+  VersionCopier(RemoteBucket source, RemoteBucket target, boolean decrypts, Progress progress) {
+    this.source = source;
+    this.target = target;
+    this.decrypts = decrypts;
+    this.progress = progress;
+  }
+
+  private VersionHead inSource(ListedVersion version) {
+    VersionHead head = originals.computeIfAbsent(version, source::head);
+    verify(decrypts || !head.isEncrypted(), BucketImport.ENCRYPTED);
+    return head;
+  }
+
+  private VersionHead inTarget(ListedVersion version) {
+    return copies.computeIfAbsent(version, target::head);
+  }
+
+  /** Compares what neither a listing shows nor {@link #update} can change. */
+  boolean isCopy(ListedVersion original, ListedVersion copy) {
+    return inSource(original).metadata().equals(inTarget(copy).metadata())
+        && inSource(original).checksum().equals(inTarget(copy).checksum());
+  }
+
+  boolean isLocked(ListedVersion copy) {
+    return !copy.isMarker() && (inTarget(copy).isHeld() || inTarget(copy).retention().isPresent());
+  }
 
   /** Adds a version, and its tags and lock. */
   void copy(ListedVersion version) {
@@ -70,8 +99,8 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                       .overrideConfiguration(options.build()));
       return;
     }
-    HeadObjectResponse head = source.head(version);
-    metadataIn(head).forEach(options::putRawQueryParameter);
+    VersionHead head = inSource(version);
+    head.metadata().forEach(options::putRawQueryParameter);
     options.putHeader(ImportHeaders.ETAG, version.etag());
     options.putRawQueryParameter(
         "x-amz-tagging",
@@ -80,44 +109,74 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                 tag ->
                     PercentEncoding.encode(tag.key()) + "=" + PercentEncoding.encode(tag.value()))
             .collect(Collectors.joining("&")));
-    retentionIn(head)
+    head.retention()
         .ifPresent(
             it ->
                 options
                     .putHeader("x-amz-object-lock-mode", it.modeAsString())
                     .putHeader(
                         "x-amz-object-lock-retain-until-date", it.retainUntilDate().toString()));
-    if (isHeld(head)) {
+    if (head.isHeld()) {
       options.putHeader("x-amz-object-lock-legal-hold", "ON");
     }
     Matcher etag = MD5_ETAG.matcher(version.etag());
-    boolean isDigest = etag.matches() && head.serverSideEncryption() == null;
-    if (isDigest && etag.group(2) == null && version.size() <= MAX_PUT_BYTES) {
-      String md5 = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(version.etag()));
-      try (Range all = new Range(version, 0, version.size())) {
-        target
-            .s3()
-            .putObject(
-                it ->
-                    it.bucket(target.name())
-                        .key(version.key())
-                        .contentMD5(md5)
-                        .overrideConfiguration(options.build()),
-                all.body());
-      }
+    boolean mayBeDigest = etag.matches() && !head.isEncrypted();
+    if (etag.matches() && etag.group(2) != null) {
+      copyParts(version, options, partSizes(version, Integer.parseInt(etag.group(2))));
+    } else if (version.size() <= MAX_PUT_BYTES
+        && head.checksum().map(it -> !isComposite(it)).orElse(mayBeDigest)) {
+      copyWhole(version, options);
     } else {
-      copyParts(
-          version,
-          options.build(),
-          isDigest && etag.group(2) != null
-              ? partSizes(version, Integer.parseInt(etag.group(2)))
-              : Optional.empty());
+      copyParts(version, options, Optional.empty());
     }
   }
 
+  private static boolean isComposite(Checksum checksum) {
+    return checksum.value().contains("-");
+  }
+
+  /** Has Ringo verify the checksum, or else the ETag, or else that two reads are equal. */
+  private void copyWhole(ListedVersion version, AwsRequestOverrideConfiguration.Builder options) {
+    Optional<Checksum> checksum = inSource(version).checksum();
+    try (Range all = new Range(version, 0, version.size())) {
+      BiConsumer<String, byte[]> put =
+          (header, digest) -> {
+            options.putHeader(header, Base64.getEncoder().encodeToString(digest));
+            target
+                .s3()
+                .putObject(
+                    it ->
+                        it.bucket(target.name())
+                            .key(version.key())
+                            .overrideConfiguration(options.build()),
+                    all.body());
+          };
+      if (checksum.isPresent()) {
+        put.accept(checksum.get().algorithm().header(), checksum.get().bytes());
+        return;
+      }
+      try {
+        put.accept("Content-MD5", HexFormat.of().parseHex(version.etag()));
+      } catch (S3Exception e) {
+        if (!"BadDigest".equals(e.awsErrorDetails().errorCode())) {
+          throw e;
+        }
+        put.accept("Content-MD5", all.md5.digest());
+        warnOfEtag(version);
+      }
+    }
+  }
+
+  /** A random ETag cannot be told from content that was damaged in the source. */
+  private void warnOfEtag(ListedVersion version) {
+    progress.clear();
+    System.err.println(
+        "ringo import: " + version.key() + ": its ETag is not its MD5, but two reads were equal");
+  }
+
   /**
-   * Returns the sizes of the original parts, if the source tells them. The ETag can be verified
-   * only with those.
+   * Returns the sizes of the original parts, if the source tells them. The ETag and a composite
+   * checksum can be verified only with those.
    */
   private Optional<List<Long>> partSizes(ListedVersion version, int count) {
     try {
@@ -147,7 +206,7 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
 
   private void copyParts(
       ListedVersion version,
-      AwsRequestOverrideConfiguration options,
+      AwsRequestOverrideConfiguration.Builder options,
       Optional<List<Long>> original) {
     List<Long> sizes =
         original.orElseGet(
@@ -156,11 +215,29 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                         0, from -> from == 0 || from < version.size(), from -> from + RANGE_BYTES)
                     .mapToObj(from -> Math.min(RANGE_BYTES, version.size() - from))
                     .toList());
+    VersionHead head = inSource(version);
+    Optional<Checksum> verifiable =
+        head.checksum()
+            .filter(it -> isComposite(it) ? original.isPresent() : it.algorithm().isCrc());
+    AwsRequestOverrideConfiguration.Builder completion = AwsRequestOverrideConfiguration.builder();
+    if (verifiable.isPresent()) {
+      Checksum sum = verifiable.get();
+      options.putHeader("x-amz-checksum-algorithm", sum.algorithm().name());
+      options.putHeader("x-amz-checksum-type", isComposite(sum) ? "COMPOSITE" : "FULL_OBJECT");
+      completion.putHeader(sum.algorithm().header(), sum.value());
+    } else {
+      head.checksum()
+          .ifPresent(
+              it -> options.putHeader(ImportHeaders.CHECKSUM, it.algorithm() + ":" + it.value()));
+    }
     String upload =
         target
             .s3()
             .createMultipartUpload(
-                it -> it.bucket(target.name()).key(version.key()).overrideConfiguration(options))
+                it ->
+                    it.bucket(target.name())
+                        .key(version.key())
+                        .overrideConfiguration(options.build()))
             .uploadId();
     try {
       List<CompletedPart> parts = new ArrayList<>();
@@ -187,9 +264,16 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
         }
         from += size;
       }
-      verify(
-          original.isEmpty() || version.etag().startsWith(HexFormat.of().formatHex(whole.digest())),
-          "the source's content does not match its ETag");
+      String digest = HexFormat.of().formatHex(whole.digest());
+      if (verifiable.isEmpty()
+          && original.isPresent()
+          && !head.isEncrypted()
+          && !version.etag().startsWith(digest)) {
+        verify(
+            digest.equals(readDigest(version, sizes)),
+            "the source's content does not match its ETag, nor a second read");
+        warnOfEtag(version);
+      }
       target
           .s3()
           .completeMultipartUpload(
@@ -197,6 +281,7 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                   it.bucket(target.name())
                       .key(version.key())
                       .uploadId(upload)
+                      .overrideConfiguration(completion.build())
                       .multipartUpload(all -> all.parts(parts)));
     } catch (RuntimeException e) {
       RemoteBucket.ifSet(
@@ -209,16 +294,33 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
     }
   }
 
+  /** Returns the MD5 of the parts' MD5s, in hex. */
+  private String readDigest(ListedVersion version, List<Long> sizes) {
+    MessageDigest whole = Digests.md5();
+    long from = 0;
+    for (long size : sizes) {
+      try (Range range = new Range(version, from, size)) {
+        range
+            .body()
+            .contentStreamProvider()
+            .newStream()
+            .transferTo(OutputStream.nullOutputStream());
+        whole.update(range.md5.digest());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      from += size;
+    }
+    return HexFormat.of().formatHex(whole.digest());
+  }
+
   /**
    * Gives an earlier copy the tags and the lock that its original has now, but never weakens a
    * lock.
    */
   void update(ListedVersion original, ListedVersion copy) {
-    HeadObjectResponse wanted = source.head(original);
-    HeadObjectResponse actual = target.head(copy);
-    verify(
-        metadataIn(actual).entrySet().containsAll(metadataIn(wanted).entrySet()),
-        "its copy has other metadata: remove that version in Ringo");
+    VersionHead wanted = inSource(original);
+    VersionHead actual = inTarget(copy);
     Set<Tag> tags = source.tags(original);
     if (!tags.equals(target.tags(copy))) {
       target
@@ -230,21 +332,22 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                       .versionId(copy.idParameter())
                       .tagging(all -> all.tagSet(tags)));
     }
-    retentionIn(wanted)
-        .filter(it -> !retentionIn(actual).equals(Optional.of(it)))
-        .ifPresent(
-            retention ->
-                target
-                    .s3()
-                    .putObjectRetention(
-                        it ->
-                            it.bucket(target.name())
-                                .key(copy.key())
-                                .versionId(copy.idParameter())
-                                .retention(retention)));
-    verify(
-        isHeld(wanted) || !isHeld(actual), "only its copy has a legal hold: release it in Ringo");
-    if (isHeld(wanted) && !isHeld(actual)) {
+    boolean isWeaker =
+        actual.retention().isPresent()
+            && wanted.retention().filter(it -> covers(it, actual.retention().get())).isEmpty();
+    if (!isWeaker && !wanted.retention().equals(actual.retention())) {
+      // Only a change from governance to compliance mode needs the bypass.
+      target
+          .s3()
+          .putObjectRetention(
+              it ->
+                  it.bucket(target.name())
+                      .key(copy.key())
+                      .versionId(copy.idParameter())
+                      .bypassGovernanceRetention(true)
+                      .retention(wanted.retention().orElseThrow()));
+    }
+    if (wanted.isHeld() && !actual.isHeld()) {
       target
           .s3()
           .putObjectLegalHold(
@@ -254,70 +357,20 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
                       .versionId(copy.idParameter())
                       .legalHold(hold -> hold.status(ObjectLockLegalHoldStatus.ON)));
     }
+    verify(
+        !isWeaker && (wanted.isHeld() || !actual.isHeld()),
+        "version " + copy.id() + " has a stronger lock in Ringo: release it there");
+    progress.add(original.size());
   }
 
-  private static void verify(boolean isRight, String otherwise) {
+  private static boolean covers(ObjectLockRetention next, ObjectLockRetention old) {
+    return !next.retainUntilDate().isBefore(old.retainUntilDate())
+        && (next.mode() == old.mode() || next.mode() == ObjectLockRetentionMode.COMPLIANCE);
+  }
+
+  static void verify(boolean isRight, String otherwise) {
     if (!isRight) {
       throw CommandFailure.failed(otherwise);
-    }
-  }
-
-  private static boolean isHeld(HeadObjectResponse head) {
-    return head.objectLockLegalHoldStatus() == ObjectLockLegalHoldStatus.ON;
-  }
-
-  private static Optional<ObjectLockRetention> retentionIn(HeadObjectResponse head) {
-    return Optional.ofNullable(head.objectLockRetainUntilDate())
-        .filter(Instant.now()::isBefore)
-        .map(
-            until ->
-                ObjectLockRetention.builder()
-                    .mode(head.objectLockModeAsString())
-                    .retainUntilDate(until)
-                    .build());
-  }
-
-  private static Map<String, String> metadataIn(HeadObjectResponse head) {
-    Map<String, String> metadata = new HashMap<>();
-    head.sdkHttpResponse()
-        .forEachHeader(
-            (name, values) ->
-                metadata.put(name.toLowerCase(Locale.ROOT), asUtf8(String.join(",", values))));
-    metadata.keySet().removeIf(METADATA.asMatchPredicate().negate());
-    metadata.replaceAll(
-        (name, value) -> name.startsWith("x-amz-meta-") ? decodeWords(value) : value);
-    metadata.remove("content-encoding", "aws-chunked");
-    metadata
-        .entrySet()
-        .removeIf(it -> it.getValue().isEmpty() && !it.getKey().startsWith("x-amz-meta-"));
-    return metadata;
-  }
-
-  /** HttpURLConnection reads headers as Latin-1. */
-  private static String asUtf8(String header) {
-    String text = new String(header.getBytes(ISO_8859_1), UTF_8);
-    return text.contains("\ufffd") ? header : text;
-  }
-
-  /** Decodes RFC 2047, in which S3 returns text beyond ASCII. */
-  private static String decodeWords(String value) {
-    try {
-      return ENCODED_WORD
-          .matcher(value)
-          .replaceAll(
-              word ->
-                  Matcher.quoteReplacement(
-                      new String(
-                          word.group(1).equalsIgnoreCase("B")
-                              ? Base64.getDecoder().decode(word.group(2))
-                              : PercentEncoding.decodeText(
-                                  word.group(2)
-                                      .replace("%", "%25")
-                                      .replace('=', '%')
-                                      .replace("_", "%20")),
-                          UTF_8)));
-    } catch (IllegalArgumentException notEncoded) {
-      return value;
     }
   }
 
@@ -344,17 +397,22 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, Progress progress
     private InputStream open() {
       close();
       md5.reset();
-      download =
-          Optional.of(
-              source
-                  .s3()
-                  .getObject(
-                      it ->
-                          it.bucket(source.name())
-                              .key(version.key())
-                              .versionId(version.idParameter())
-                              .ifMatch(version.quotedEtag())
-                              .range("bytes=" + from + "-" + (from + size - 1))));
+      try {
+        download =
+            Optional.of(
+                source
+                    .s3()
+                    .getObject(
+                        it ->
+                            it.bucket(source.name())
+                                .key(version.key())
+                                .versionId(version.idParameter())
+                                .ifMatch(version.quotedEtag())
+                                .range("bytes=" + from + "-" + (from + size - 1))));
+      } catch (SdkException e) {
+        // The upload must not repeat the download's retries.
+        throw CommandFailure.failed("the source cannot read it: " + e.getMessage());
+      }
       verify(
           Objects.equals(download.get().response().contentLength(), size),
           "the source has returned another range");

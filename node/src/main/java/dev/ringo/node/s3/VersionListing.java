@@ -2,7 +2,6 @@ package dev.ringo.node.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ringo.node.cli.CommandFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,8 +11,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
@@ -30,10 +31,17 @@ final class VersionListing {
 
   private final Iterator<List<ListedVersion>> pages;
   private final NavigableMap<String, List<ListedVersion>> keys = new TreeMap<>(KEY_ORDER);
+  private final Consumer<String> onUnsorted;
   private String lastTaken = "";
 
-  /** Without versioning, it lists objects, as some stores cannot list versions. */
-  VersionListing(S3Client s3, String bucket, boolean isVersioned) {
+  /**
+   * Without versioning, it lists objects, as some stores cannot list versions.
+   *
+   * @param s3 a client with {@link XmlReplies}
+   * @param onUnsorted receives each key that is skipped because it is listed too late
+   */
+  VersionListing(S3Client s3, String bucket, boolean isVersioned, Consumer<String> onUnsorted) {
+    this.onUnsorted = onUnsorted;
     this.pages =
         isVersioned
             ? s3
@@ -55,28 +63,28 @@ final class VersionListing {
                                         it.lastModified(),
                                         it.size(),
                                         it.eTag(),
-                                        true))
+                                        true,
+                                        false))
                             .toList())
                 .iterator();
   }
 
   private static List<ListedVersion> versionsIn(ListObjectVersionsResponse page) {
-    return Stream.concat(
-            page.versions().stream()
-                .map(
-                    it ->
-                        new ListedVersion(
-                            it.key(),
-                            it.versionId(),
-                            it.lastModified(),
-                            it.size(),
-                            it.eTag(),
-                            it.isLatest())),
-            page.deleteMarkers().stream()
-                .map(
-                    it ->
-                        new ListedVersion(
-                            it.key(), it.versionId(), it.lastModified(), 0, "", it.isLatest())))
+    Set<List<String>> markers =
+        page.deleteMarkers().stream()
+            .map(it -> Arrays.asList(it.key(), it.versionId()))
+            .collect(Collectors.toSet());
+    return page.versions().stream()
+        .map(
+            it ->
+                new ListedVersion(
+                    it.key(),
+                    it.versionId(),
+                    it.lastModified(),
+                    Objects.requireNonNullElse(it.size(), 0L),
+                    it.eTag(),
+                    it.isLatest(),
+                    markers.contains(Arrays.asList(it.key(), it.versionId()))))
         .toList();
   }
 
@@ -84,22 +92,18 @@ final class VersionListing {
     // The last key of a page may continue on the next.
     while (keys.size() < 2 && pages.hasNext()) {
       pages.next().forEach(it -> keys.computeIfAbsent(it.key(), any -> new ArrayList<>()).add(it));
-    }
-    if (!keys.headMap(lastTaken, true).isEmpty()) {
-      throw CommandFailure.failed(
-          "the listing is not sorted at the key '"
-              + keys.firstKey()
-              + "', so it cannot be compared");
+      Set<String> late = keys.headMap(lastTaken, true).keySet();
+      late.forEach(onUnsorted);
+      late.clear();
     }
     return keys.keySet().stream().findFirst();
   }
 
-  /** Returns the versions of a key up to {@link #nextKey}, oldest first. */
+  /** Returns the versions of a key up to {@link #nextKey}, in reverse order of the listing. */
   List<ListedVersion> take(String key) {
     List<ListedVersion> versions = Objects.requireNonNullElseGet(keys.remove(key), ArrayList::new);
     lastTaken = key;
     Collections.reverse(versions);
-    versions.sort(ListedVersion.OLDEST_FIRST);
     return versions;
   }
 }

@@ -22,7 +22,8 @@ final class KeyDifferenceTest {
                     Instant.EPOCH,
                     1,
                     contents.substring(i, i + 1),
-                    i == contents.length() - 1))
+                    i == contents.length() - 1,
+                    false))
         .toList();
   }
 
@@ -36,14 +37,17 @@ final class KeyDifferenceTest {
     "aaa, aa, 2, '', true",
     "ba, aba, '', 0, true",
     "ab, aba, '', 2, true",
-    "abc, b, 02, '', false"
+    "abc, b, 012, 0, false",
+    "abc, bab, 2, 0, true",
+    "ab, ba, 1, 0, false"
   })
   void theCurrentVersionStaysCurrent(
       String source, String target, String missing, String extra, boolean isAppendable) {
-    KeyDifference difference = KeyDifference.between(history(source), history(target));
+    KeyDifference difference =
+        KeyDifference.between(history(source), history(target), (original, copy) -> true);
 
     assertThat(ids(difference.missing())).isEqualTo(missing);
     assertThat(ids(difference.extra())).isEqualTo(extra);
-    assertThat(difference.isAppendable()).isEqualTo(isAppendable);
+    assertThat(difference.replaced().isEmpty()).isEqualTo(isAppendable);
   }
 }

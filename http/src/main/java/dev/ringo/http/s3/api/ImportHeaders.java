@@ -7,16 +7,19 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The headers with which an administrator gives a new version the time and the ETag that it has in
- * another store.
+ * The headers with which an administrator gives a new version the time, ETag and checksum that it
+ * has in another store.
  */
 public final class ImportHeaders {
 
-  /** In seconds since 1970. */
+  /** In seconds since 1970. Such a version does not get the bucket's default retention. */
   public static final String MODIFIED = "x-amz-ringo-modified";
 
   /** Without quotes. */
   public static final String ETAG = "x-amz-ringo-etag";
+
+  /** A checksum that the new parts cannot reproduce, such as {@code CRC32:AAAAAA==-3}. */
+  public static final String CHECKSUM = "x-amz-ringo-checksum";
 
   private ImportHeaders() {}
 
@@ -27,7 +30,10 @@ public final class ImportHeaders {
             .map(Instant::ofEpochSecond)
             .map(attributes::withModified)
             .orElse(attributes);
-    return read(request, ETAG, "[-\\w+/=.]{1,128}").map(dated::withEtag).orElse(dated);
+    return ObjectChecksum.addTo(
+        read(request, ETAG, "[-\\w+/=.]{1,128}").map(dated::withEtag).orElse(dated),
+        read(request, CHECKSUM, "\\w+:[\\p{Alnum}+/=]{8,44}(-\\d{1,5})?")
+            .map(ObjectChecksum::parse));
   }
 
   private static Optional<String> read(S3Request request, String name, String format) {

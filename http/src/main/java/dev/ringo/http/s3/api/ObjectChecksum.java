@@ -24,10 +24,12 @@ final class ObjectChecksum {
   }
 
   static Optional<Checksum> of(Attributes attributes) {
-    return attributes
-        .get(NAME)
-        .map(text -> text.split(":", 2))
-        .map(fields -> new Checksum(ChecksumAlgorithm.named(fields[0]), fields[1]));
+    return attributes.get(NAME).map(ObjectChecksum::parse);
+  }
+
+  static Checksum parse(String text) {
+    String[] fields = text.split(":", 2);
+    return new Checksum(ChecksumAlgorithm.named(fields[0]), fields[1]);
   }
 
   static String typeOf(Checksum checksum) {

@@ -22,7 +22,7 @@ import java.util.stream.StreamSupport;
 /**
  * Parses and writes the bucket policies that only let anybody read. Any other statement is refused.
  */
-record PolicyDocument(String bucket) {
+public record PolicyDocument(String bucket) {
 
   private static final Map<Action, String> ACTIONS =
       new EnumMap<>(
@@ -38,7 +38,8 @@ record PolicyDocument(String bucket) {
   private static final Pattern PATTERN = Pattern.compile("[^*?\\p{Cs}]*+\\*?");
   private static final String PREFIX = "s3:prefix";
 
-  List<PublicGrant> parse(byte[] body) {
+  /** Returns the statements of a policy in JSON, or throws an {@link S3Exception}. */
+  public List<PublicGrant> parse(byte[] body) {
     JsonNode policy =
         only(StrictJson.parse(body, S3Error.MALFORMED_POLICY), "Version", "Id", "Statement");
     return oneOrMany(policy.path("Statement")).map(this::grantIn).toList();

@@ -1,0 +1,51 @@
+package dev.ringo.node.s3;
+
+import dev.ringo.node.cli.CommandFailure;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
+
+/** Handles what the SDK's parser would drop: the order of delete markers, and unknown elements. */
+final class XmlReplies implements ExecutionInterceptor {
+
+  private static final ExecutionAttribute<Boolean> IS_STRICT =
+      new ExecutionAttribute<>("RingoStrict");
+  private static final Pattern MARKER = Pattern.compile("(?s)<DeleteMarker>(.*?)</DeleteMarker>");
+  private static final Pattern UNSUPPORTED =
+      Pattern.compile(
+          "<(ExcludedPrefixes|ExcludeFolders|MfaDelete|DelMarkerExpiration|ExpiredObjectAllVersions)>(?!false|Disabled|</)");
+
+  /**
+   * Makes a request for versioning or lifecycle rules fail if they use an option that Ringo lacks.
+   */
+  static final AwsRequestOverrideConfiguration STRICT =
+      AwsRequestOverrideConfiguration.builder().putExecutionAttribute(IS_STRICT, true).build();
+
+  @Override
+  public Optional<InputStream> modifyHttpResponseContent(
+      Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+    return context.request() instanceof ListObjectVersionsRequest
+            || attributes.getAttribute(IS_STRICT) != null
+        ? context.responseBody().map(XmlReplies::rewrite)
+        : context.responseBody();
+  }
+
+  /** Repeats each delete marker as a version, which keeps its place among those of one second. */
+  private static InputStream rewrite(InputStream body) {
+    String xml = SdkBytes.fromInputStream(body).asUtf8String();
+    Matcher option = UNSUPPORTED.matcher(xml);
+    if (option.find()) {
+      throw CommandFailure.failed("Ringo has no " + option.group(1));
+    }
+    return SdkBytes.fromUtf8String(MARKER.matcher(xml).replaceAll("$0<Version>$1</Version>"))
+        .asInputStream();
+  }
+}
