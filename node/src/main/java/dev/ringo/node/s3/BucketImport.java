@@ -246,6 +246,9 @@ public final class BucketImport {
   }
 
   private static String reasonOf(RuntimeException failure) {
+    if (VersionCopier.isBadDigest(failure)) {
+      return "the source's content does not match its checksum or ETag";
+    }
     return failure instanceof S3Exception refused
             && refused.awsErrorDetails() != null
             && refused.awsErrorDetails().errorMessage() != null

@@ -158,13 +158,19 @@ final class VersionCopier {
       try {
         put.accept("Content-MD5", HexFormat.of().parseHex(version.etag()));
       } catch (S3Exception e) {
-        if (!"BadDigest".equals(e.awsErrorDetails().errorCode())) {
+        if (!isBadDigest(e)) {
           throw e;
         }
         put.accept("Content-MD5", all.md5.digest());
         warnOfEtag(version);
       }
     }
+  }
+
+  static boolean isBadDigest(RuntimeException failure) {
+    return failure instanceof S3Exception refused
+        && refused.awsErrorDetails() != null
+        && "BadDigest".equals(refused.awsErrorDetails().errorCode());
   }
 
   /** A random ETag cannot be told from content that was damaged in the source. */
