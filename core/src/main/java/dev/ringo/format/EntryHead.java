@@ -12,7 +12,6 @@ public final class EntryHead {
   private static final int MAX_VALUE_BYTES = 4096;
 
   private static final int SHA256_BYTES = 32;
-  private static final int MD5_BYTES = 16;
 
   private EntryHead() {}
 
@@ -58,15 +57,16 @@ public final class EntryHead {
             .array());
   }
 
-  /** The {@link Hole} of a small value has no digests, and reports zeros. */
+  /** The {@link Hole} of a small value has lost its digests, so they are empty. */
   private static byte[] digests(EntryScan head) {
-    return head.digestFrame().map(Frame::value).orElseGet(() -> new byte[SHA256_BYTES + MD5_BYTES]);
+    return head.digestFrame().map(Frame::value).orElseGet(() -> new byte[0]);
   }
 
   /** Returns the SHA-256 of a value, whether it is present, omitted or a blob. */
   public static byte[] sha256(EntryScan head) {
     if (head.frame().has(Frame.OMITTED)) {
-      return Arrays.copyOf(digests(head), SHA256_BYTES);
+      byte[] both = digests(head);
+      return Arrays.copyOf(both, Math.min(SHA256_BYTES, both.length));
     }
     return head.blobRef()
         .map(BlobRef::sha256)
@@ -94,7 +94,7 @@ public final class EntryHead {
   public static byte[] md5(EntryScan head) {
     if (head.frame().has(Frame.OMITTED)) {
       byte[] both = digests(head);
-      return Arrays.copyOfRange(both, SHA256_BYTES, both.length);
+      return Arrays.copyOfRange(both, Math.min(SHA256_BYTES, both.length), both.length);
     }
     return head.blobRef()
         .map(BlobRef::md5)

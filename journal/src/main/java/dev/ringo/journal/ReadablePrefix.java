@@ -37,9 +37,9 @@ record ReadablePrefix(long snapshot, boolean allowsDamage) {
             .map(it -> HighWaterMark.successorOf(it.id()))
             .orElseGet(DataFile::freshId);
     Path staged = data.path().resolveSibling(DataFile.NAME + Disk.TEMP_SUFFIX);
+    Disk.write(staged, out -> copy(data, out, id));
     data.detach(
         () -> {
-          Disk.write(staged, out -> copy(data.path(), out, id));
           Disk.ensureDirectory(quarantine);
           InfoFile.write(quarantine, Map.of("persistenceId", persistenceId));
           for (FileSnapshots.Stored stored : FileSnapshots.stored(staged.getParent())) {
@@ -57,9 +57,10 @@ record ReadablePrefix(long snapshot, boolean allowsDamage) {
     files.marks().save();
   }
 
-  private void copy(Path from, FileChannel to, long id) throws IOException {
+  private void copy(DataFile from, FileChannel to, long id) throws IOException {
     Disk.writeAll(to, 0, ByteBuffer.wrap(EventReader.firstFrame(id)));
-    try (EventReader events = EventReader.open(from.getParent())) {
+    try (FileChannel file = FileChannel.open(from.path())) {
+      EventReader events = from.events(file, DataFile.HEADER_BYTES, file.size());
       for (long at = events.end(); advance(events); at = events.end()) {
         Disk.writeAll(to, at, ByteBuffer.wrap(events.read(at, (int) (events.end() - at))));
       }

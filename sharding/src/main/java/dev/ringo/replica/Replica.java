@@ -564,9 +564,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     passivated = Optional.empty();
     publish(state);
     receiver.onRecovered();
-    if (index.isPresent() && FileJournal.wasRestored(context.getSystem(), persistenceId().id())) {
+    if (state.entries().hasIndexFile()
+        && FileJournal.wasRestored(context.getSystem(), persistenceId().id())) {
       // The snapshot has kept the replay from finding the holes.
-      node.blobs().ifPresent(it -> it.files().onRepairFailed(chunk));
+      context.getSelf().tell(Erased.UNKNOWN);
     }
     // No append follows if the replica has persisted the final commit index.
     closeIfDue(state);

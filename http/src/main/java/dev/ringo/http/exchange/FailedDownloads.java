@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.format.EntryId;
 import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
 import dev.ringo.model.Value;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 public final class FailedDownloads {
   private static final int MAX_VALUES = 10_000;
 
-  private record Probe(CompletionStage<Boolean> succeeds) {}
+  private record Probe(CompletionStage<Void> result) {}
 
   private static final AttributeKey<Probe> PROBE = AttributeKey.create("probe", Probe.class);
 
@@ -40,8 +41,7 @@ public final class FailedDownloads {
         new Probe(
             context.client().stream(value, offset, offset + 1)
                 .run(context.materializer())
-                .thenRun(() -> offsets.invalidate(value.entry()))
-                .handle((done, failure) -> failure == null)));
+                .thenRun(() -> offsets.invalidate(value.entry()))));
   }
 
   /**
@@ -53,8 +53,15 @@ public final class FailedDownloads {
         .getAttribute(PROBE)
         .map(
             it ->
-                it.succeeds()
-                    .thenApply(succeeds -> succeeds ? reply : error.apply(Failure.KEY_DAMAGED)))
+                it.result()
+                    .handle(
+                        (done, failure) ->
+                            failure == null
+                                ? reply
+                                : error.apply(
+                                    failure.getCause() instanceof ReadException lookup
+                                        ? lookup.failure()
+                                        : Failure.KEY_DAMAGED)))
         .orElseGet(() -> CompletableFuture.completedFuture(reply));
   }
 }

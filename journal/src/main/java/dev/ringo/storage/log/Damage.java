@@ -54,6 +54,12 @@ public final class Damage {
     }
   }
 
+  /** Adds a hole that came from another replica, and so says nothing about this disk. */
+  void addCopied(long index) {
+    set(index, true);
+    onFound.run();
+  }
+
   private synchronized boolean set(long index, boolean isDamaged) {
     if (has(index) == isDamaged) {
       return false;
@@ -90,6 +96,15 @@ public final class Damage {
   /** Records that all sources have replied without the entries of a range. */
   public synchronized void markUnfound(long first, long last) {
     unfound.set((int) first, (int) last + 1);
+  }
+
+  public synchronized void markFound(long first, long last) {
+    unfound.clear((int) first, (int) last + 1);
+  }
+
+  /** Whether all damage is in entries that are unfound, and have their offsets. */
+  public synchronized boolean hasOnlyUnfound() {
+    return gaps.isEmpty() && entries.equals(unfound);
   }
 
   public synchronized boolean isUnfound(long index) {

@@ -233,7 +233,7 @@ public final class StoredLog implements LocalLog {
     }
     index.add(offset, isIndexed, frame.keyCrc(), frame.id().seconds(), hasIdempotencyKey);
     if (frame.has(Frame.HOLE)) {
-      damage.add(index.size());
+      damage.addCopied(index.size());
     }
     long allEntries = entries + 1;
     entries = allEntries;
@@ -520,6 +520,21 @@ public final class StoredLog implements LocalLog {
           : Optional.empty();
     } catch (DamagedEntryException e) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Fails with an {@link java.io.UncheckedIOException} if a hole has a sector that may become
+   * readable.
+   */
+  public void checkReadable(long entryIndex) {
+    try {
+      EntryScan entry = entryAt(entryIndex);
+      store
+          .journalFile()
+          .ifPresent(it -> it.read(offsetOf(entryIndex), entry.end() - entry.start()));
+    } catch (DamagedEntryException e) {
+      LOG.debug("entry {} is no hole: {}", entryIndex, e.getMessage());
     }
   }
 

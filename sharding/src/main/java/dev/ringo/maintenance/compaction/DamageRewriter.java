@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /** Lets the scrubber replace damaged files and remove dead holes, by the rules of compaction. */
@@ -23,9 +24,10 @@ public record DamageRewriter(ReplicaActors actors, ScanRequests scans)
   public boolean rewrite(
       PublishedReplica replica,
       LongFunction<Optional<Batch>> otherReplicas,
-      BiPredicate<Long, BlobRef> isLost)
+      BiPredicate<Long, BlobRef> isLost,
+      BooleanSupplier mayProceed)
       throws IOException {
-    return ReplicaRewrite.repair(actors, replica, otherReplicas, isLost);
+    return ReplicaRewrite.repair(actors, replica, otherReplicas, isLost, mayProceed);
   }
 
   @Override

@@ -10,7 +10,6 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Hole;
 import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.SpaceUse;
-import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -90,9 +89,10 @@ public final class ReplicaRewrite {
       ReplicaActors actors,
       PublishedReplica replica,
       LongFunction<Optional<Batch>> otherReplicas,
-      BiPredicate<Long, BlobRef> isLost)
+      BiPredicate<Long, BlobRef> isLost,
+      BooleanSupplier mayProceed)
       throws IOException {
-    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas, isLost).run(() -> true);
+    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas, isLost).run(mayProceed);
   }
 
   /**
@@ -187,12 +187,9 @@ public final class ReplicaRewrite {
   }
 
   /** Fails for a hole in an unreadable sector, whose value may still be on the disk. */
-  private Optional<Batch> holeAt(StoredLog log, long index) {
-    Optional<Batch> hole = log.readHole(index);
-    try (EntryFile data = EntryFile.of(system, chunk.directoryName())) {
-      hole.ifPresent(it -> data.read(log.offsetOf(index), it.bytes().length));
-    }
-    return hole;
+  private static Optional<Batch> holeAt(StoredLog log, long index) {
+    log.checkReadable(index);
+    return log.readHole(index);
   }
 
   private List<Batch> compact(List<Batch> batches) {

@@ -53,8 +53,7 @@ record IrreparableDamage(MemberServices member, PublishedReplica replica) {
    * A read also fails while an index is damaged, so the replica must report damaged entries too.
    */
   private boolean lacks(Found other, LogPosition entry) {
-    return !other.log().holds(entry)
-        || (other.isDamaged() && fetch(other, entry.index()).isEmpty());
+    return !other.log().holds(entry) || (other.hasHoles() && fetch(other, entry.index()).isEmpty());
   }
 
   private List<Batch> fetch(Found other, long index) {

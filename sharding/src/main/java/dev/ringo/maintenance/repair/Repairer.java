@@ -134,6 +134,7 @@ final class Repairer {
     try {
       boolean isRestored = FileJournal.restoreHeads(member.system(), chunk.directoryName());
       log.check(1, replica.log().last());
+      log.damage().takeGrowth();
       if (isRestored) {
         health.repaired();
       }
@@ -216,6 +217,9 @@ final class Repairer {
       return;
     }
     Damage damage = repair.replica().stored().damage();
+    if (isFetched) {
+      damage.markFound(repair.damage().first(), repair.damage().last());
+    }
     if (!isFetched && repair.isUnfound() && !damage.isUnfound(repair.damage().first())) {
       damage.markUnfound(repair.damage().first(), repair.damage().last());
       round.becameUnfound();

@@ -55,6 +55,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,11 +138,13 @@ public final class Scrubber {
      *
      * @param otherReplicas provides the entry at an index that cannot be read here
      * @param isLost selects, by index and blob, the entries that become placeholders
+     * @param mayProceed is evaluated just before the file is replaced
      */
     boolean rewrite(
         PublishedReplica replica,
         LongFunction<Optional<Batch>> otherReplicas,
-        BiPredicate<Long, BlobRef> isLost)
+        BiPredicate<Long, BlobRef> isLost,
+        BooleanSupplier mayProceed)
         throws IOException;
 
     /** Returns those of some committed entries that compaction would remove. Blocks. */
@@ -510,7 +513,7 @@ public final class Scrubber {
 
   private void rewrite(PublishedReplica replica) throws IOException {
     if (replica.isClosed()) {
-      rewrite(replica, index -> fetch(replica, index), (index, blob) -> false);
+      rewrite(replica, index -> fetch(replica, index), (index, blob) -> false, () -> true);
     } else {
       local.requestSeal(replica.info().id());
     }
@@ -519,10 +522,11 @@ public final class Scrubber {
   private void rewrite(
       PublishedReplica replica,
       LongFunction<Optional<Batch>> otherReplicas,
-      BiPredicate<Long, BlobRef> isLost)
+      BiPredicate<Long, BlobRef> isLost,
+      BooleanSupplier mayProceed)
       throws IOException {
     ChunkId chunk = replica.info().id();
-    if (!rewriter.rewrite(replica, otherReplicas, isLost)) {
+    if (!rewriter.rewrite(replica, otherReplicas, isLost, mayProceed)) {
       throw new IOException("the new file was not installed");
     }
     health.markIntact(chunk);
@@ -597,7 +601,12 @@ public final class Scrubber {
                 removed.get((int) index)
                     ? fetch(replica, index).or(() -> damage.replacementOf(index))
                     : Optional.empty(),
-            (index, blob) -> removed.get(index.intValue()));
+            (index, blob) -> removed.get(index.intValue()),
+            // A hold or a lock may have been set meanwhile.
+            () ->
+                !removed.intersects(entries.dead())
+                    || (rewriter.mayRemoveDead(replica.info())
+                        && rewriter.deadAmong(replica, entries.dead()).equals(entries.dead())));
         requested.add(chunk);
       }
     } catch (IOException | RuntimeException e) {
@@ -644,7 +653,8 @@ public final class Scrubber {
             index -> fetch(replica, index).or(() -> damage.replacementOf(index)),
             (index, blob) ->
                 damagedBlobs.containsKey(new DamagedBlob(chunk, blob.name()))
-                    && damage.isLost(index, blob));
+                    && damage.isLost(index, blob),
+            () -> true);
         health.quarantined();
       } finally {
         if (Files.isSameFile(kept, data)) {

@@ -155,7 +155,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     /** This node could not write the blob. */
     @CodecTag(2)
     NO_SPACE,
-    /** The in-sync replicas lack some blocks too. This node has all others. */
+    /** The in-sync replicas lack some blocks too. */
     @CodecTag(3)
     UNFOUND
   }

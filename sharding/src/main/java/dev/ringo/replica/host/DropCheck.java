@@ -5,6 +5,7 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.HostMetadata;
@@ -14,6 +15,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ final class DropCheck {
   private final MemberServices member;
   private final boolean isOnDisk;
   private final HostMetadata metadata;
+  private final Optional<LocalBlobs> blobs;
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
@@ -64,6 +68,7 @@ final class DropCheck {
     member = node.member();
     published = node.published();
     metadata = node.metadata();
+    blobs = node.blobs();
     isOnDisk = node.store().onDisk();
   }
 
@@ -90,13 +95,14 @@ final class DropCheck {
             replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
             FETCH_TIMEOUT)
         .flatMap(ReplicaHost.FindReplicaReply::found)
-        .filter(it -> it.replica().equals(holder) && !it.isDamaged() && !it.lacksBlobs())
+        .filter(it -> it.replica().equals(holder) && !it.hasHoles())
         .isPresent();
   }
 
-  /** There is nothing to lose if an entry is damaged here too. */
+  /** There is nothing to lose if an entry is damaged here too. Fails at an unreadable sector. */
   private static boolean isDamagedHere(PublishedReplica replica, long index) {
     replica.stored().check(index, index);
+    replica.stored().checkReadable(index);
     return replica.stored().damage().has(index);
   }
 
@@ -175,7 +181,47 @@ final class DropCheck {
     return remaining.holders().stream()
             .map(holder -> stateOf(blob, chunk, holder))
             .noneMatch(state -> state == BlobHost.State.INTACT || state == BlobHost.State.REPAIRED)
-        && stateOf(blob, chunk, replica.replica()) != BlobHost.State.DAMAGED;
+        && IntStream.range(0, blob.blockCount())
+            .anyMatch(
+                block ->
+                    hasBlock(chunk, blob, block)
+                        && remaining.holders().stream()
+                            .noneMatch(it -> hasBlock(it, chunk, blob, block)));
+  }
+
+  /** A block that the disk cannot read now may be intact. */
+  private boolean hasBlock(ChunkId chunk, BlobRef blob, int block) {
+    try {
+      return blob.matchesBlock(
+          block,
+          blobs
+              .orElseThrow()
+              .files()
+              .readBlock(chunk, List.of(), blob.name(), blob.startOf(block), blob.lengthOf(block))
+              .bytes());
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  private boolean hasBlock(ReplicaId holder, ChunkId chunk, BlobRef blob, int block) {
+    return member
+        .rpc()
+        .<BlobHost.Command, BlobHost.BlockRead>await(
+            holder.node(),
+            BlobHost.NAME,
+            replyTo ->
+                new BlobHost.ReadBlock(
+                    chunk,
+                    List.of(),
+                    blob.name(),
+                    blob.startOf(block),
+                    blob.lengthOf(block),
+                    block,
+                    replyTo),
+            FETCH_TIMEOUT)
+        .filter(it -> blob.matchesBlock(block, it.bytes()))
+        .isPresent();
   }
 
   private BlobHost.State stateOf(BlobRef blob, ChunkId chunk, ReplicaId holder) {

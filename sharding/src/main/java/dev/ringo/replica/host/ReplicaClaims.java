@@ -40,10 +40,11 @@ record ReplicaClaims(
                         it.replica(),
                         it.log(),
                         it.isClosed(),
-                        it.entries().damageCount() > 0,
-                        node.blobs()
-                            .filter(blobs -> blobs.files().hasIncomplete(chunk))
-                            .isPresent()));
+                        it.entries().damageCount() > 0 && !it.stored().damage().hasOnlyUnfound(),
+                        it.entries().damageCount() > 0
+                            || node.blobs()
+                                .filter(blobs -> blobs.files().hasIncomplete(chunk))
+                                .isPresent()));
     if (found.isPresent() || replicas.state(chunk) == ReplicaLifecycle.ABSENT) {
       request.replyTo().tell(new FindReplicaReply(found));
     } else {

@@ -53,15 +53,11 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     /**
      * A readable replica.
      *
-     * @param isDamaged whether it has entries that are known to be damaged
-     * @param lacksBlobs whether it may have a blob that is incomplete
+     * @param isDamaged whether it has known damage other than unfound entries
+     * @param hasHoles whether it has any damaged entry, or may have an incomplete blob
      */
     public record Found(
-        ReplicaId replica,
-        EpochRuns log,
-        boolean isClosed,
-        boolean isDamaged,
-        boolean lacksBlobs) {}
+        ReplicaId replica, EpochRuns log, boolean isClosed, boolean isDamaged, boolean hasHoles) {}
   }
 
   /** Claims a replica for an owner. Creates it if it is new, but not if it was lost or dropped. */
