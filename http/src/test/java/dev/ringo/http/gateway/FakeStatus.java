@@ -5,6 +5,7 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.format.EntryId;
+import dev.ringo.maintenance.repair.DamagedValue;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.model.ChunkReplicas;
@@ -117,7 +118,15 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
     StoreHealth.Report disk = new StoreHealth.Report(Optional.empty(), 0, 0, 2, 1, 0, 0);
-    Scrubber.Progress progress = new Scrubber.Progress(3, scrubs.get(), 4096, disk, List.of());
+    Scrubber.Progress progress =
+        new Scrubber.Progress(
+            3,
+            scrubs.get(),
+            4096,
+            disk,
+            List.of(
+                new DamagedValue(
+                    DomainName.of("archive"), new byte[] {'a', ' '}, Optional.of("1F"))));
     return done(List.of(new NodeReport<>(NODE, Optional.of(progress))));
   }
 

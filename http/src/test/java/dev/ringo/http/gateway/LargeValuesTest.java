@@ -301,6 +301,11 @@ final class LargeValuesTest {
     }
     gateway.ringo.streamed = Optional.of(Source.failed(new IOException("on purpose")));
     assertThat(gateway.get(TARGET).text()).isEqualTo("0 error ");
+    Reply retry = gateway.get(TARGET + "?single");
+    assertThat(retry.status()).isEqualTo(503);
+    assertThat(retry.text()).contains("damaged", "ringo status");
+    gateway.ringo.streamed = Optional.empty();
+    assertThat(gateway.get(TARGET + "?single").status()).isEqualTo(200);
     gateway.awaitBudgetsReleased();
   }
 

@@ -265,7 +265,7 @@ final class MonitoringTest {
     isJson(
         told,
         202,
-        "[{'node':'%s','replicas':3,'left':1,'bytes':4096,'damaged':1,'repaired':2,'differing':0}]"
+        "[{'node':'%s','replicas':3,'left':1,'bytes':4096,'damaged':1,'repaired':2,'differing':0,'unfound':[{'domain':'archive','key':'a%%20','version':'1F'}]}]"
             .formatted(FakeRingo.NODE));
     assertThat(gateway.get(path).text()).isEqualTo(told.text());
   }

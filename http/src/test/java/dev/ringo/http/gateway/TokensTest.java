@@ -192,6 +192,20 @@ final class TokensTest {
   }
 
   @Test
+  void aScrubNamesDamagedValuesOnlyToThoseWhoMayReadThem() {
+    Monitoring monitoring =
+        new Monitoring(new FakeRingo(), null, true, node.system.settings().config());
+    assertThat(
+            textOf(admitted(create("archivist", "read=archive"), "/mon/ring/scrub", monitoring::of))
+                .join())
+        .contains("a%20");
+    assertThat(
+            textOf(admitted(create("stranger", "read=other"), "/mon/ring/scrub", monitoring::of))
+                .join())
+        .contains("\"unfound\":[]");
+  }
+
+  @Test
   void theNameOfTheTokensInBackupsIsReserved() {
     for (String target :
         new String[] {

@@ -9,6 +9,7 @@ import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.FakeReplies;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ final class ScrubCommandTest {
         200,
         FakeReplies.health("{\"missing_nodes\":[{\"node\":\"lost@h\",\"since\":\"now\"}]}"));
     CommandRun scrub = CommandRun.of("scrub", "--status", "--url", gateway.url());
-    assertThat(scrub.out()).contains("a@h");
+    assertThat(scrub.out()).contains("a@h", "damaged object: photos/a/b%20c (version 1F)");
     assertThat(scrub.warnings()).contains("do not answer, or have no disk: lost@h, slow@h");
   }
 
@@ -43,6 +44,17 @@ final class ScrubCommandTest {
 
   private static String rows(int left) {
     return new String(
-        ReplyJson.write(List.of(new ScrubRow("a@h", 3, left, 0, 0, 0, 0, List.of()))), UTF_8);
+        ReplyJson.write(
+            List.of(
+                new ScrubRow(
+                    "a@h",
+                    3,
+                    left,
+                    0,
+                    0,
+                    0,
+                    0,
+                    List.of(new ScrubRow.Unfound("photos", "a%2Fb%20c", Optional.of("1F")))))),
+        UTF_8);
   }
 }
