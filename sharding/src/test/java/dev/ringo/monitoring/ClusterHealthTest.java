@@ -323,7 +323,7 @@ final class ClusterHealthTest {
         "run/disk-full");
     advises(
         health(on(new Report(Optional.empty(), 1, 2, 0, 1, 0, 0))),
-        "./ringo scrub",
+        "./ringo scrub --status",
         "run/damaged-data");
     advises(
         since(Map.of(), Map.of()),
