@@ -14,8 +14,9 @@
 
 enum { SLOTS = 64 };
 /* A positive fault is the delay of each sync in milliseconds. */
-enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3, UNREADABLE = -4 };
+enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3, UNREADABLE = -4, NO_SYNC = -5 };
 enum operation { READ, WRITE, SYNC };
+enum { SKIPPED = 2 };
 
 static struct slot {
   volatile int fault;
@@ -33,12 +34,13 @@ static int inject(struct slot *slot, enum operation operation) {
   while (slot->fault == HANG && operation != READ) usleep(20000);
   int fault = slot->fault;
   if (fault > 0 && operation == SYNC) usleep(1000 * fault);
+  if (fault == NO_SYNC && operation == SYNC) return SKIPPED;
   if (fault != IO_ERROR && (fault != READ_ONLY || operation == READ)) return 0;
   errno = fault == IO_ERROR ? EIO : EROFS;
   return 1;
 }
 
-/* Whether an operation fails on a path or, if that is null, on a descriptor. */
+/* Whether an operation fails on a path or, if that is null, on a descriptor. A sync may be SKIPPED instead. */
 static int fails(const char *path, int fd, enum operation operation) {
   char link[32], target[PATH_MAX];
   for (int i = 0; slots && i < SLOTS && slots[i].directory[0]; i++) {
@@ -64,7 +66,8 @@ static int fails(const char *path, int fd, enum operation operation) {
 #define FORWARD(name, failure, ...)            \
   static __typeof__(name) *next;               \
   if (!next) next = dlsym(RTLD_NEXT, #name);   \
-  return (failure) ? -1 : next(__VA_ARGS__)
+  int outcome = (failure);                     \
+  return outcome == SKIPPED ? 0 : outcome ? -1 : next(__VA_ARGS__)
 #define ON_FILE(name, operation, ...) FORWARD(name, fails(NULL, fd, operation), __VA_ARGS__)
 #define ON_PATH(name, operation, ...) FORWARD(name, fails(path, -1, operation), __VA_ARGS__)
 

@@ -3,7 +3,6 @@ package dev.ringo.testkit.harness;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
@@ -27,6 +26,7 @@ public final class DiskFaults {
   private static final int READ_ONLY = -2;
   private static final int HANG = -3;
   private static final int UNREADABLE = -4;
+  private static final int NO_SYNC = -5;
 
   private final Map<String, String> environment;
   private final MappedByteBuffer slots;
@@ -34,17 +34,14 @@ public final class DiskFaults {
 
   /** Compiles the library into an existing directory. */
   public DiskFaults(Path scratch) throws IOException {
-    String library = scratch.resolve("disk-faults.so").toAbsolutePath().toString();
+    Path library = scratch.resolve("disk-faults.so").toAbsolutePath();
     Path control = scratch.resolve("disk-faults").toAbsolutePath();
-    try (InputStream source = DiskFaults.class.getResourceAsStream("/disk-faults.c");
-        RandomAccessFile file = new RandomAccessFile(control.toFile(), "rw")) {
-      SystemCommand.run(
-          List.of("cc", "-shared", "-fPIC", "-o", library, "-xc", "-"),
-          new String(source.readAllBytes(), UTF_8));
+    SystemCommand.compile("/disk-faults.c", library, "-shared", "-fPIC");
+    try (RandomAccessFile file = new RandomAccessFile(control.toFile(), "rw")) {
       slots = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, (long) SLOTS * SLOT_BYTES);
     }
     slots.order(ByteOrder.nativeOrder());
-    environment = Map.of("LD_PRELOAD", library, "DISK_FAULTS", control.toString());
+    environment = Map.of("LD_PRELOAD", library.toString(), "DISK_FAULTS", control.toString());
   }
 
   public NodeSpec injectInto(NodeSpec spec) {
@@ -73,6 +70,11 @@ public final class DiskFaults {
 
   public void delaySyncs(Path directory, Duration delay) {
     set(directory, Math.toIntExact(delay.toMillis()));
+  }
+
+  /** Makes syncs succeed without any effect, as if the code had none. */
+  public void skipSyncs(Path directory) {
+    set(directory, NO_SYNC);
   }
 
   public void heal(Path directory) {

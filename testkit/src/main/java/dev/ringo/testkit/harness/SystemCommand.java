@@ -1,10 +1,12 @@
 package dev.ringo.testkit.harness;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -23,6 +25,15 @@ public final class SystemCommand {
   /** Runs commands of {@code ip} in a network namespace. */
   static void ipIn(String namespace, String... commands) {
     run(List.of("ip", "-n", namespace, "-batch", "-"), String.join("\n", commands) + "\n");
+  }
+
+  /** Compiles a resource in C with {@code cc}. */
+  static void compile(String resource, Path output, String... options) throws IOException {
+    List<String> command = new ArrayList<>(List.of("cc", "-o", output.toString(), "-xc", "-"));
+    command.addAll(List.of(options));
+    try (InputStream source = SystemCommand.class.getResourceAsStream(resource)) {
+      run(command, new String(source.readAllBytes(), StandardCharsets.UTF_8));
+    }
   }
 
   /**

@@ -12,14 +12,12 @@ import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,8 +84,8 @@ final class ErasureIT {
             .ignoreExceptions()
             .until(() -> newestErasure(back).path("done").size() == 3);
 
-        assertThat(filesWith(SECRET + round)).isEmpty();
-        assertThat(filesWith(person)).isEmpty();
+        assertThat(FileSearch.filesWith(directory, SECRET + round)).isEmpty();
+        assertThat(FileSearch.filesWith(directory, person)).isEmpty();
         assertThat(client.peek(person, "")).contains(List.of());
         Path after = proof(back, earlierIn(before));
         assertThat(check(after, "--since", before.toString())).isZero();
@@ -168,30 +166,5 @@ final class ErasureIT {
             .build();
     String lines = HTTP.send(request, BodyHandlers.ofString()).body();
     return new ObjectMapper().readTree(lines.lines().findFirst().orElseThrow());
-  }
-
-  private List<Path> filesWith(String text) {
-    List<Path> files =
-        Awaitility.await("a walk during which no node renames a file")
-            .atMost(AWAIT_TIMEOUT)
-            .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-            .until(this::allFiles, found -> true);
-    return files.stream().filter(file -> has(file, text)).toList();
-  }
-
-  private List<Path> allFiles() throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.toList();
-    }
-  }
-
-  /** Whether a file contains a text. The node may delete the file meanwhile. */
-  private static boolean has(Path file, String text) {
-    try {
-      return Files.isRegularFile(file)
-          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
-    } catch (IOException e) {
-      return false;
-    }
   }
 }

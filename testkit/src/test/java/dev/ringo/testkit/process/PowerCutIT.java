@@ -8,6 +8,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.bench.RequestSigner;
 import dev.ringo.testkit.harness.FreePorts;
+import dev.ringo.testkit.harness.LoopDisks;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -24,13 +25,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All nodes are killed, and a majority starts again, if possible without the leader. No operator
- * acts.
+ * All nodes lose power and their unsynced writes, and a majority starts again, if possible without
+ * the leader. No operator acts.
  */
 @Tag("system")
 final class PowerCutIT {
@@ -41,6 +46,22 @@ final class PowerCutIT {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final int s3Port = FreePorts.choose(1)[0];
   @TempDir private Path data;
+  private LoopDisks disks;
+
+  @BeforeAll
+  static void requireLoopDisks(@TempDir Path scratch) throws IOException {
+    LoopDisks.whyUnsupported(scratch).ifPresent(Assumptions::abort);
+  }
+
+  @BeforeEach
+  void prepareDisks() throws IOException {
+    disks = new LoopDisks(data);
+  }
+
+  @AfterEach
+  void unmountDisks() {
+    disks.close();
+  }
 
   @Test
   void twoOfThreeServeAtNewAddressesAndRefuseTheThirdOnceItIsForgotten() throws Exception {
@@ -103,6 +124,7 @@ final class PowerCutIT {
                 "ringo.http.s3.port=" + s3Port,
                 "ringo.http.timeout.put=60s",
                 "ringo.http.timeout.create=60s"));
+    specs.forEach(spec -> disks.provide(spec.id().orElseThrow()));
     List<ProcessNode> nodes = cluster.start(specs);
     cluster.awaitHealthy();
     write(nodes.get(off), "before");
@@ -113,6 +135,7 @@ final class PowerCutIT {
 
     nodes.forEach(ProcessNode::stop);
     nodes.forEach(ProcessNode::kill);
+    nodes.forEach(killed -> disks.cutPower(killed.id()));
     whileOff.run();
     ProcessNode node = cluster.start(specs.subList(off, count)).get(0);
 

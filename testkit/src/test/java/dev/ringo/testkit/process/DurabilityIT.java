@@ -1,0 +1,214 @@
+package dev.ringo.testkit.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.harness.DiskFaults;
+import dev.ringo.testkit.harness.FreePorts;
+import dev.ringo.testkit.harness.LoopDisks;
+import dev.ringo.testkit.harness.NodeSpec;
+import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.harness.ProcessNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Cuts the power right after each kind of change. There is one replica, because repair from another
+ * would hide a missing fsync.
+ */
+@Tag("nightly")
+final class DurabilityIT {
+  private static final String DOMAIN = "/mon/data/domain";
+  private static final String TABLE = "/mon/table/table";
+  private static final int KEYS = 40;
+
+  private final Map<NodeId, Integer> s3Ports = new ConcurrentHashMap<>();
+  @TempDir private Path data;
+  private LoopDisks disks;
+  private DiskFaults faults;
+  private ProcessHarness cluster;
+  private RetryingClient client;
+  private ProcessNode node;
+
+  @BeforeAll
+  static void requireLoopDisks(@TempDir Path scratch) throws IOException {
+    LoopDisks.whyUnsupported(scratch).ifPresent(Assumptions::abort);
+  }
+
+  @BeforeEach
+  void startNode(TestInfo test) throws IOException {
+    String name = test.getTestMethod().orElseThrow().getName();
+    cluster = ProcessHarness.onLoopback(Path.of("target", "durability", name));
+    client = new RetryingClient(cluster::nodes, s3Ports);
+    disks = new LoopDisks(data);
+    faults = new DiskFaults(data);
+    start(NodeId.random());
+    client.ok("POST", DOMAIN + "?create", "");
+    client.ok("POST", TABLE + "?create&partitions=1&replicas=1", "");
+  }
+
+  @AfterEach
+  void stopNode() {
+    cluster.close();
+    disks.close();
+  }
+
+  @Test
+  void aPutSurvivesOnlyWithTheFsyncOfTheCommitLog() {
+    client.ok("POST", DOMAIN + "/synced", "value");
+    cutPower();
+    assertThat(client.get(DOMAIN + "/synced")).isEqualTo("5 ok value");
+
+    faults.skipSyncs(directory().resolve("commit-0"));
+    faults.skipSyncs(directory().resolve("commit-1"));
+    client.ok("POST", DOMAIN + "/unsynced", "value");
+    cutPower();
+    assertThat(client.get(DOMAIN + "/unsynced")).isEmpty();
+  }
+
+  @Test
+  void aTableSurvivesItsCompaction() {
+    write("PUT", TABLE + "/", "overwritten");
+    write("PUT", TABLE + "/", "second");
+    write("PUT", TABLE + "/", "kept");
+    client.ok("PUT", TABLE + "/deleted", "value");
+    client.ok("DELETE", TABLE + "/deleted", "");
+    awaitCompacted("overwritten");
+
+    cutPower();
+
+    check(TABLE + "/", "kept");
+    assertThat(client.send("GET", TABLE + "/deleted", "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void aMultipartUploadSurvivesBeforeAndAfterItsCompletion() {
+    CheckedBucket bucket = new CheckedBucket(client, "bucket", List.of("p".repeat(5 << 20), "end"));
+    bucket.prepare("first");
+    cutPower();
+    bucket.checkWrites("first");
+    cutPower();
+    bucket.checkReads();
+  }
+
+  @Test
+  void aBucketSurvivesItsCompaction() {
+    client.ok("PUT", "/bucket", "");
+    for (int key = 0; key < KEYS; key++) {
+      client.ok("PUT", "/bucket/" + key, valueOf("/bucket/", "kept", key));
+      client.ok("PUT", "/bucket/deleted", valueOf("/bucket/", "overwritten", key));
+    }
+    client.ok("DELETE", "/bucket/deleted", "");
+    write("PUT", "/bucket/later-", "seals the chunk");
+    awaitCompacted("overwritten");
+
+    cutPower();
+
+    check("/bucket/", "kept");
+    assertThat(client.send("GET", "/bucket/deleted", "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void anErasedKeyStaysErased() {
+    client.ok("POST", DOMAIN + "/person", "secret in a sealed chunk");
+    client.ok("POST", DOMAIN + "/person", "secret in a blob".repeat(20_000));
+    write("POST", DOMAIN + "/", "kept");
+    client.ok("POST", DOMAIN + "/person", "secret in the open chunk");
+    // Recovery syncs the data files, so that the secrets are on the disk.
+    cutPower();
+    assertThat(filesWith("secret in")).hasSizeGreaterThanOrEqualTo(3);
+    assertThat(client.ok("DELETE", DOMAIN + "/person?timeout=30000", "").body())
+        .contains("\"working\":[]", "\"unreachable\":[]");
+
+    cutPower();
+
+    assertThat(filesWith("secret in")).isEmpty();
+    assertThat(client.get(DOMAIN + "/person")).isEmpty();
+    check(DOMAIN + "/", "kept");
+  }
+
+  @Test
+  void movedReplicasSurviveOnceTheirSourceHasLeft() {
+    write("POST", DOMAIN + "/", "moved");
+    write("PUT", TABLE + "/", "moved");
+    ProcessNode source = node;
+    start(NodeId.random());
+    assertThat(source.terminate()).isZero();
+
+    cutPower();
+
+    check(DOMAIN + "/", "moved");
+    check(TABLE + "/", "moved");
+  }
+
+  private void start(NodeId id) {
+    disks.provide(id);
+    NodeSpec spec =
+        NodeSpec.SMALL
+            .withData(data)
+            .withId(id)
+            .withSettings(
+                "ringo.http.s3.port="
+                    + s3Ports.computeIfAbsent(id, first -> FreePorts.choose(1)[0]),
+                "ringo.http.timeout.put=30s",
+                "ringo.http.timeout.create=30s",
+                "ringo.domain.replicas=1",
+                "ringo.domain.chunk-size=100KiB",
+                "ringo.journal.commit-log-size=1MiB",
+                "ringo.compaction.delay=1s",
+                "ringo.table.compaction-threshold=4KiB",
+                "ringo.leave.hand-over-on-shutdown=on");
+    node = cluster.start(faults.injectInto(spec));
+  }
+
+  private void cutPower() {
+    node.kill();
+    disks.cutPower(node.id());
+    start(node.id());
+  }
+
+  private Path directory() {
+    return disks.provide(node.id());
+  }
+
+  private void write(String method, String prefix, String label) {
+    for (int key = 0; key < KEYS; key++) {
+      client.ok(method, prefix + key, valueOf(prefix, label, key));
+    }
+  }
+
+  private void check(String prefix, String label) {
+    for (int key = 0; key < KEYS; key++) {
+      String found = client.get(prefix + key + (prefix.startsWith(DOMAIN) ? "?single" : ""));
+      assertThat(found.equals(valueOf(prefix, label, key))).as(prefix + key).isTrue();
+    }
+  }
+
+  /** Returns 20 kB or, for the first key outside a table, a blob. */
+  private static String valueOf(String prefix, String label, int key) {
+    return label + key + " ".repeat(key == 0 && !prefix.startsWith(TABLE) ? 300_000 : 20_000);
+  }
+
+  private void awaitCompacted(String label) {
+    Awaitility.await("compaction")
+        .atMost(RetryingClient.LIMIT)
+        .untilAsserted(
+            () -> assertThat(filesWith(label + KEYS / 2)).noneMatch(file -> file.endsWith("data")));
+  }
+
+  private List<Path> filesWith(String text) {
+    return FileSearch.filesWith(directory(), text);
+  }
+}
