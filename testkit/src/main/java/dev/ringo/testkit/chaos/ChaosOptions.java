@@ -46,7 +46,9 @@ final class ChaosOptions {
   @Option(
       names = "--min-faults",
       paramLabel = "N",
-      description = "Extends the run, by ten minutes at most, until this many faults have begun.")
+      description =
+          "Extends the run, by ten minutes at most, until this many faults have begun."
+              + " The kinds of faults take turns.")
   int minFaults;
 
   @Option(
@@ -135,8 +137,8 @@ final class ChaosOptions {
       defaultValue = "1",
       paramLabel = "N",
       description =
-          "Nodes that each RESTART, STOP and PARTITION affects: 1, or 2 with --data and at least"
-              + " five nodes (${DEFAULT-VALUE}).")
+          "Nodes that each RESTART, NODE_CUT, STOP and PARTITION affects: 1, or 2 with --data and"
+              + " at least five nodes (${DEFAULT-VALUE}).")
   int atOnce;
 
   @Option(
@@ -208,10 +210,10 @@ final class ChaosOptions {
       return "--soak needs at least one domain and two minutes";
     }
     if (data == null && !soak && kinds.stream().allMatch(FaultKind::needsDisks)) {
-      return "the faults INDEX and POWER_CUT require --data";
+      return "the fault INDEX and power cuts require --data";
     }
-    if (soak && kinds.contains(FaultKind.POWER_CUT)) {
-      return "--soak keeps one node running, so it allows no POWER_CUT";
+    if (soak && (kinds.contains(FaultKind.POWER_CUT) || kinds.contains(FaultKind.MOVE_CUT))) {
+      return "--soak keeps one node running, so it allows no POWER_CUT or MOVE_CUT";
     }
     if (atOnce != 1 && (atOnce != 2 || data == null || nodes < 5)) {
       return "--at-once must be 1, or 2 with --data and at least five nodes";

@@ -1,14 +1,17 @@
 package dev.ringo.testkit.chaos;
 
+import dev.ringo.testkit.harness.LoopDisks;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -43,12 +46,27 @@ final class ChaosRun {
   }
 
   /** Runs the cluster, and prints a report. Returns whether all guarantees held. */
-  boolean run() {
+  boolean run() throws IOException {
+    if (options.data == null || options.kinds.stream().noneMatch(FaultKind::cutsPower)) {
+      return runOn(Optional.empty());
+    }
+    Optional<String> obstacle = LoopDisks.whyUnsupported(options.data);
+    if (obstacle.isPresent()) {
+      log.info("power cuts keep unsynced writes: " + obstacle.get());
+      return runOn(Optional.empty());
+    }
+    log.info("power cuts discard unsynced writes");
+    try (LoopDisks disks = new LoopDisks(options.data)) {
+      return runOn(Optional.of(disks));
+    }
+  }
+
+  private boolean runOn(Optional<LoopDisks> disks) {
     try (ProcessHarness cluster = ProcessHarness.inNamespaces(options.logs)) {
       ProcessHarness.whyNoNamespaces()
           .ifPresent(reason -> log.info("no network partitions: " + reason));
       Random random = new Random(options.seed);
-      Fleet fleet = new Fleet(cluster, spec(), random, options, log);
+      Fleet fleet = new Fleet(cluster, disks, spec(), random, options, log);
       fleet.start(options.nodes);
       List<Workload> workloads = workloads(cluster, fleet);
       try {
@@ -66,6 +84,10 @@ final class ChaosRun {
     }
     // Nodes that leave or are replaced never come back. Nodes that are restarted come back soon.
     List<String> settings = new ArrayList<>(PERMANENT_LOSS_SETTINGS);
+    if (options.kinds.contains(FaultKind.MOVE_CUT)) {
+      // Otherwise most cuts would come before the first move.
+      settings.add("ringo.ring.rebalance-delay=1s");
+    }
     settings.addAll(List.of(options.settings));
     // Otherwise a full collection leaves megabytes of garbage, which would count as live heap.
     List<String> jvmOptions = new ArrayList<>(SPEC.jvmOptions());

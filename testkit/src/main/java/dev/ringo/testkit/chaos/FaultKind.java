@@ -8,7 +8,9 @@ enum FaultKind {
   JOIN("an additional node"),
   PARTITION("isolated for a few seconds"),
   INDEX("kill -9 and a restart with a damaged, missing or stale key index"),
-  POWER_CUT("kill -9 of all nodes, of which a majority or all restart");
+  POWER_CUT("all nodes lose power, and a majority or all restart"),
+  NODE_CUT("a loss of power and a restart with the same id"),
+  MOVE_CUT("all nodes lose power just after one has joined or left");
 
   private final String description;
 
@@ -18,11 +20,15 @@ enum FaultKind {
 
   /** Whether the fault may remove a node permanently, along with its disk. */
   boolean losesDisk() {
-    return this == REPLACE || this == LEAVE || this == JOIN;
+    return this == REPLACE || this == LEAVE || this == JOIN || this == MOVE_CUT;
   }
 
   boolean needsDisks() {
-    return this == INDEX || this == POWER_CUT;
+    return this == INDEX || cutsPower();
+  }
+
+  boolean cutsPower() {
+    return this == POWER_CUT || this == NODE_CUT || this == MOVE_CUT;
   }
 
   String description() {

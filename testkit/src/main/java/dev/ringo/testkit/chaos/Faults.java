@@ -24,6 +24,9 @@ final class Faults {
 
   private static final int MAX_DOWN_SECONDS = 6;
 
+  /** How long replicas may move before a power cut. Linux writes dirty pages after 30 s. */
+  private static final int MAX_MOVE_SECONDS = 15;
+
   /** Added to a fault of several nodes, so that the others also serve and repair without them. */
   private static final int MAX_EXTRA_SECONDS = 25;
 
@@ -70,7 +73,7 @@ final class Faults {
     this.workloads = workloads;
     this.log = log;
     this.random = random;
-    this.takesTurns = options.soak;
+    this.takesTurns = options.soak || options.minFaults > 0;
     // A JOIN fault temporarily adds one node.
     this.size = options.nodes;
     this.atOnce = options.atOnce;
@@ -111,13 +114,14 @@ final class Faults {
     List<ProcessNode> targets =
         fleet.any(
             switch (kind) {
-              case RESTART, STOP, PARTITION -> atOnce;
+              case RESTART, NODE_CUT, STOP, PARTITION -> atOnce;
               case POWER_CUT -> nodes;
               default -> 1;
             });
     workloads.forEach(work -> work.gaps.fault(kind.name()));
     done.merge(kind, 1, Integer::sum);
-    log.info(kind + ": " + kind.description() + (kind == FaultKind.JOIN ? "" : ", " + targets));
+    boolean resizes = kind == FaultKind.JOIN || kind == FaultKind.MOVE_CUT;
+    log.info(kind + ": " + kind.description() + (resizes ? "" : ", " + targets));
     begin(kind, targets);
     return true;
   }
@@ -144,8 +148,16 @@ final class Faults {
         fleet.kill(targets);
         later(extra + random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(ids));
       }
+      case NODE_CUT -> {
+        fleet.cutPower(targets);
+        later(extra + random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(ids));
+      }
+      case MOVE_CUT -> {
+        resize(node);
+        later(random.nextInt(MAX_MOVE_SECONDS), this::cyclePower);
+      }
       case POWER_CUT -> {
-        fleet.kill(targets);
+        fleet.cutPower(targets);
         restorePower(ids, MAX_FAULT_SECONDS + extra);
       }
       case INDEX -> {
@@ -166,15 +178,7 @@ final class Faults {
         fleet.leave(node);
         restoreSize();
       }
-      case JOIN -> {
-        if (fleet.nodes().size() <= size) {
-          fleet.startNew();
-        } else {
-          log.info("there is already an additional node: " + node + " leaves");
-          fleet.leave(node);
-          fleet.markUp();
-        }
-      }
+      case JOIN -> resize(node);
       case STOP -> {
         fleet.markDown();
         targets.forEach(ProcessNode::stop);
@@ -188,6 +192,24 @@ final class Faults {
         later(1 + extra + random.nextInt(MAX_FAULT_SECONDS), this::heal);
       }
     }
+  }
+
+  /** Makes replicas move: to an additional node or, if there is one, from the given node. */
+  private void resize(ProcessNode node) {
+    if (fleet.nodes().size() <= size) {
+      fleet.startNew();
+    } else {
+      log.info("there is already an additional node: " + node + " leaves");
+      fleet.leave(node);
+      fleet.markUp();
+    }
+  }
+
+  private void cyclePower() {
+    List<ProcessNode> all = fleet.nodes();
+    log.info("all nodes lose power");
+    fleet.cutPower(all);
+    fleet.restart(all.stream().map(ProcessNode::id).toList());
   }
 
   /** Restarts all nodes. Every other time, as many as the voters can spare start only later. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.FreePorts;
+import dev.ringo.testkit.harness.LoopDisks;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -37,6 +38,7 @@ final class Fleet {
   private static final Duration FORGET_TIMEOUT = Duration.ofMinutes(2);
 
   private final ProcessHarness cluster;
+  private final Optional<LoopDisks> disks;
   private final NodeSpec spec;
   private final Random random;
 
@@ -56,8 +58,15 @@ final class Fleet {
 
   private Optional<ProcessNode> spared = Optional.empty();
 
-  Fleet(ProcessHarness cluster, NodeSpec spec, Random random, ChaosOptions options, RunLog log) {
+  Fleet(
+      ProcessHarness cluster,
+      Optional<LoopDisks> disks,
+      NodeSpec spec,
+      Random random,
+      ChaosOptions options,
+      RunLog log) {
     this.cluster = cluster;
+    this.disks = disks;
     this.spec = spec;
     this.random = random;
     this.settleNanos = Duration.ofSeconds(options.settle).toNanos();
@@ -72,6 +81,7 @@ final class Fleet {
   }
 
   private NodeSpec specOf(NodeId id) {
+    disks.ifPresent(all -> all.provide(id));
     List<String> settings = new ArrayList<>(spec.settings());
     if (servesS3) {
       settings.add(
@@ -135,6 +145,12 @@ final class Fleet {
     markDown();
     targets.forEach(ProcessNode::stop);
     targets.forEach(ProcessNode::kill);
+  }
+
+  /** Kills nodes. On loop disks, they lose their unsynced writes. */
+  void cutPower(List<ProcessNode> targets) {
+    kill(targets);
+    disks.ifPresent(all -> targets.forEach(node -> all.cutPower(node.id())));
   }
 
   void leave(ProcessNode node) {

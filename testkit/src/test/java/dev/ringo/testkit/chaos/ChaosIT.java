@@ -3,11 +3,14 @@ package dev.ringo.testkit.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
+import dev.ringo.testkit.harness.LoopDisks;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +45,28 @@ final class ChaosIT {
         data.toString());
   }
 
-  private static void assertGuaranteesHold(String name, String options, String... more) {
+  @Test
+  @Tag("nightly")
+  void nothingIsLostInPowerCutsDuringCompactionErasureAndMoves(@TempDir Path data)
+      throws IOException {
+    LoopDisks.whyUnsupported(data).ifPresent(Assumptions::abort);
+    String report =
+        assertGuaranteesHold(
+            "chaos-power-cuts",
+            "--tables --s3 --removals --faults POWER_CUT,NODE_CUT,MOVE_CUT --nodes 3 --domains 1",
+            "--min-faults=6",
+            "--settle=10",
+            "--set=ringo.compaction.delay=20s",
+            "--set=ringo.table.compaction-threshold=4KiB",
+            "--set=ringo.journal.commit-log-size=1MiB",
+            "--data",
+            data.toString());
+    assertThat(report)
+        .contains("power cuts discard unsynced writes", "POWER_CUT=", "NODE_CUT=", "MOVE_CUT=")
+        .containsPattern("[1-9]\\d* multipart");
+  }
+
+  private static String assertGuaranteesHold(String name, String options, String... more) {
     List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
     arguments.addAll(List.of(more));
     arguments.addAll(List.of("--seed=1", "--rate=20", "--logs=" + Path.of("target", name)));
@@ -59,6 +83,7 @@ final class ChaosIT {
     assertThat(exitCode).as(printed.toString()).isZero();
     assertThat(printed.toString()).contains("verdict: all guarantees held");
     System.out.println(printed);
+    return printed.toString();
   }
 
   @Test
