@@ -13,6 +13,7 @@ import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,10 +83,16 @@ public final class TlsBootstrap {
       Certificates.in(directory);
       return Optional.of(bootstrap);
     } catch (IOException e) {
-      throw CommandFailure.failed(directory + ": " + e.getMessage());
+      throw CommandFailure.failed(directory + ": " + e.getMessage() + remedyFor(directory));
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(e.getMessage());
+      throw CommandFailure.usage(e.getMessage() + remedyFor(directory));
     }
+  }
+
+  private static String remedyFor(Path directory) {
+    return Files.exists(directory.resolve("ca.key"))
+        ? ". If a file is damaged, delete tls.crt and tls.key, and copy ca.crt and ca.key from another node. A single node creates a new CA if you delete all four"
+        : "";
   }
 
   /**
@@ -139,6 +146,8 @@ public final class TlsBootstrap {
     }
     if (authority.isPresent()) {
       OwnCertificates.renew(directory, authority.get(), address.host(), s3Hosts);
+      OwnCertificates.requireIntact(directory.resolve("ca.crt"), authority.get());
+      OwnCertificates.requireIntact(directory.resolve("tls.crt"), authority.get());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.node.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import com.typesafe.config.Config;
 import dev.ringo.node.server.tls.OwnCertificates;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.tls.CertificateAuthority;
+import dev.ringo.rpc.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that other machines can reach are protected, unless the settings say otherwise. */
@@ -63,6 +66,20 @@ final class TlsBootstrapTest {
         .hasMessageContaining("has " + name + ", but no tls.crt");
     assertThat(file).hasContent("the operator's");
     assertThat(directory.toFile().list()).containsExactly(name);
+  }
+
+  /** Such a certificate can be parsed, but fails every handshake. */
+  @ParameterizedTest
+  @CsvSource({"ca.crt, Ringo CA", "tls.crt, Ringo node"})
+  void aCertificateWithADamagedSubjectStopsTheStart(String name, String subject) throws Exception {
+    prepare("ringo.tls.directory=" + directory);
+    Path file = directory.resolve(name);
+    byte[] bytes = Pem.certificates(Files.readString(file)).get(0).getEncoded();
+    bytes[new String(bytes, ISO_8859_1).lastIndexOf(subject)] ^= 1;
+    Files.writeString(file, Pem.text("CERTIFICATE", bytes));
+
+    assertThatThrownBy(() -> prepare("ringo.tls.directory=" + directory))
+        .hasMessageContainingAll(name + " has an invalid signature", "delete tls.crt");
   }
 
   /** An invited node may have crashed between the two files. */

@@ -25,6 +25,7 @@ import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -129,6 +130,27 @@ public final class OwnCertificates {
     }
   }
 
+  /** Fails if a certificate that Ringo has issued lacks the signature of a trusted CA. */
+  public static void requireIntact(Path file, CertificateAuthority authority) throws IOException {
+    List<X509Certificate> trusted = Pem.certificates(authority.certificates());
+    for (X509Certificate found : Pem.certificates(Files.readString(file))) {
+      if (Stream.of(found.getSubjectX500Principal(), found.getIssuerX500Principal())
+              .anyMatch(name -> name.getName().matches("CN=Ringo CA \\p{XDigit}+"))
+          && trusted.stream().noneMatch(issuer -> isSigned(found, issuer))) {
+        throw new IOException(file.getFileName() + " has an invalid signature");
+      }
+    }
+  }
+
+  private static boolean isSigned(X509Certificate found, X509Certificate issuer) {
+    try {
+      found.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
   /** Renames a key that has no certificate, as it may be an operator's. */
   private static void moveOrphanedKey(Path key) throws IOException {
     if (Files.exists(key)) {
@@ -143,9 +165,10 @@ public final class OwnCertificates {
     try {
       // The clock may have been fast when the certificate was made.
       last.checkValidity();
-      last.verify(issuer.getPublicKey());
+
       Collection<List<?>> named = last.getSubjectAlternativeNames();
-      return named != null
+      return isSigned(last, issuer)
+          && named != null
           && named.stream().map(name -> name.get(1)).toList().containsAll(names)
           && Instant.now().plus(RENEW_BEFORE).isBefore(last.getNotAfter().toInstant());
     } catch (GeneralSecurityException e) {
