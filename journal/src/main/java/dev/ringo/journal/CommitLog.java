@@ -170,7 +170,7 @@ final class CommitLog implements AutoCloseable {
 
   /** A segment without its first record counts as empty, whatever else it contains. */
   private static void invalidate(FileChannel segment) throws IOException {
-    int length = (int) Math.min(CommitRecord.HEADER_BYTES, segment.size());
+    int length = (int) Math.min(Disk.SECTOR_BYTES, segment.size());
     Disk.writeAll(segment, 0, ByteBuffer.allocate(length));
     segment.force(false);
   }

@@ -37,8 +37,10 @@ record RecoveryPoint(long id, long offset, long highest, long deletedTo) {
     Disk.replace(directory.resolve(NAME), frame);
   }
 
-  /** Reads the recovery point in a directory; empty if there is none for this data file. */
-  static Optional<RecoveryPoint> read(Path directory, long id, long size) throws IOException {
+  /**
+   * Reads the recovery point in a directory; empty if there is no intact one for this data file.
+   */
+  static Optional<RecoveryPoint> read(Path directory, long id, long size) {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -47,7 +49,7 @@ record RecoveryPoint(long id, long offset, long highest, long deletedTo) {
       FieldReader in = new FieldReader(Frame.at(Files.readAllBytes(file), 0).value());
       RecoveryPoint end = new RecoveryPoint(in.int64(), in.int64(), in.int64(), in.int64());
       return Optional.of(end).filter(known -> known.id() == id && known.offset() <= size);
-    } catch (DamagedEntryException | BufferUnderflowException e) {
+    } catch (IOException | DamagedEntryException | BufferUnderflowException e) {
       return Optional.empty();
     }
   }

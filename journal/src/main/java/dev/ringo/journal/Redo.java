@@ -84,6 +84,22 @@ final class Redo implements AutoCloseable {
 
   /** Replays deferred records, then both log segments, oldest first, and raises the marks. */
   static void run(Path root, HighWaterMarks marks) throws IOException {
+    try {
+      replay(root, marks);
+    } catch (IOException e) {
+      if (!Disk.isDeviceError(e)) {
+        throw e;
+      }
+      for (Path segment : List.of(pathOf(root, 0), pathOf(root, 1))) {
+        if (Disk.zeroBadSectors(segment)) {
+          LOG.error("{} had a bad sector, and is replayed only up to it", segment);
+        }
+      }
+      replay(root, marks);
+    }
+  }
+
+  private static void replay(Path root, HighWaterMarks marks) throws IOException {
     try (Redo redo = new Redo(root, false)) {
       for (String name : deferred(root)) {
         redo.attempt(name, () -> complete(root.resolve(name)));

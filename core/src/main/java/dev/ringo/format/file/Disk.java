@@ -12,13 +12,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** Crash-safe, atomic file operations. */
 public final class Disk {
 
   /** Suffix of temporary files. */
   public static final String TEMP_SUFFIX = ".new";
+
+  /** The unit in which a disk loses data. Writing only a part of a bad sector fails. */
+  public static final int SECTOR_BYTES = 4096;
+
+  /** More unreadable sectors in one file suggest an outage, after which they may be intact. */
+  private static final int MAX_BAD_SECTORS = 16;
 
   private static final int BUFFER_BYTES = 1024 * 1024;
   private static final int SMALL_READ_BYTES = 32 * 1024;
@@ -153,6 +161,34 @@ public final class Disk {
   /** Returns the fallback that only tries once more. */
   static Fallback retry(FileChannel channel) {
     return (offset, length) -> read(channel, offset, length);
+  }
+
+  /**
+   * Overwrites the unreadable sectors of a file with zeros, so that the disk remaps them. Reads the
+   * whole file.
+   *
+   * @return whether there were any
+   * @throws IOException without changing the file if there are more than 16
+   */
+  public static boolean zeroBadSectors(Path path) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      List<Long> bad = new ArrayList<>();
+      for (long offset = 0; offset < file.size(); offset += SECTOR_BYTES) {
+        try {
+          read(file, offset, SECTOR_BYTES);
+        } catch (IOException e) {
+          if (!isDeviceError(e) || bad.size() == MAX_BAD_SECTORS) {
+            throw new IOException(path + " cannot be read, check its disk: " + e.getMessage(), e);
+          }
+          bad.add(offset);
+        }
+      }
+      for (long offset : bad) {
+        writeAll(file, offset, ByteBuffer.allocate(SECTOR_BYTES));
+      }
+      return !bad.isEmpty();
+    }
   }
 
   /** Whether a failure is {@code EIO}, which Java reveals only in the message. */

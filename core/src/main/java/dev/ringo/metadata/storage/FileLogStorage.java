@@ -65,6 +65,7 @@ public final class FileLogStorage implements LogStorage, Closeable {
    */
   public static FileLogStorage open(Path path, Consumer<Path> onDamage) throws IOException {
     if (Files.exists(path)) {
+      Disk.zeroBadSectors(path);
       Optional<FileLogStorage> intact = openIfIntact(path);
       if (intact.isPresent()) {
         return intact.get();
@@ -96,6 +97,11 @@ public final class FileLogStorage implements LogStorage, Closeable {
           return frames;
         }
       }
+    } catch (IOException e) {
+      if (Disk.isDeviceError(e)) {
+        return List.of();
+      }
+      throw e;
     }
   }
 

@@ -455,6 +455,12 @@ public final class BlobFiles {
               StandardOpenOption.CREATE,
               StandardOpenOption.APPEND)) {
         Channels.newOutputStream(erased).write(lineOf(name).getBytes(StandardCharsets.US_ASCII));
+      } catch (IOException e) {
+        if (Disk.isDeviceError(e)) {
+          // Otherwise every further attempt would fail too.
+          Disk.zeroBadSectors(directoryOf(chunk).resolve(ERASED));
+        }
+        throw e;
       } finally {
         // On a full disk, this makes space for the next attempt.
         Files.deleteIfExists(fileOf(chunk, name));
