@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.file.EventReader;
@@ -58,10 +59,17 @@ final class PersistenceIdsTest {
           byte[] damaged = whole.clone();
           damaged[location] ^= (byte) (1 << bit);
           Files.write(info, damaged);
+          assertThatCode(() -> InfoFile.read(replica)).doesNotThrowAnyException();
           assertThat(files.persistenceIds()).containsExactly(WrittenEvents.ID);
         }
       }
     }
+  }
+
+  @Test
+  void anIntactInfoOfAnotherFormatIsRefused() throws IOException {
+    InfoFile.write(directory, Map.of("format", 2));
+    assertThatThrownBy(this::open).hasMessageContaining("is in format 2");
   }
 
   @Test

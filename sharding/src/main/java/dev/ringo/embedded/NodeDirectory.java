@@ -2,6 +2,7 @@ package dev.ringo.embedded;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.cluster.Membership;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
@@ -72,7 +73,7 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
   private void writeFile() throws IOException {
     Contents contents =
         new Contents(DirectoryFormat.VERSION, node.toString(), Long.toHexString(store));
-    CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(contents));
+    CheckedFile.replaceWithCopy(path.resolve(FILE), JSON.writeValueAsString(contents));
   }
 
   /**
@@ -111,11 +112,18 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
    */
   public static NodeDirectory open(Path path) throws IOException {
     NodeDirectory opened = isNew(path) ? openWithoutFile(path, nameOf(path)) : read(path);
-    if (contentsOf(path.resolve(FILE)).format() < DirectoryFormat.VERSION) {
-      if (JournalLock.isHeld(path)) {
-        throw new IOException(path + " is in use by an older release: stop that first");
-      }
+    boolean isOlder =
+        contentsOf(CheckedFile.orCopy(path.resolve(FILE))).format() < DirectoryFormat.VERSION;
+    if (isOlder && JournalLock.isHeld(path)) {
+      throw new IOException(path + " is in use by an older release: stop that first");
+    }
+    try {
       opened.writeFile();
+    } catch (IOException e) {
+      // The repair of a damaged file can wait, as the disk may be full.
+      if (isOlder) {
+        throw e;
+      }
     }
     return opened;
   }
@@ -136,7 +144,7 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
           path + " is not a node directory: create one with './ringo create-node'");
     }
     DirectoryFormat.check(path);
-    Contents contents = contentsOf(path.resolve(FILE));
+    Contents contents = contentsOf(CheckedFile.orCopy(path.resolve(FILE)));
     NodeId node = NodeId.parse(contents.node());
     if (!node.toString().equals(nameOf(path))) {
       throw new IOException(
@@ -179,7 +187,10 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
       NodeId.parse(contents.node());
       Long.parseUnsignedLong(contents.store(), 16);
     } catch (IOException | RuntimeException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+      throw new IOException(
+          file
+              + " is damaged, and has no intact copy: start with an empty directory, and import this one with 'ringo salvage'",
+          e);
     }
 
     return contents;

@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
@@ -36,6 +38,37 @@ public final class CheckedFile {
       throw new IOException(file + " is damaged: its CRC is wrong");
     }
     return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** Like {@link #replace}, and also writes {@code NAME.copy}. Skips a file that has the text. */
+  public static void replaceWithCopy(Path file, String text) throws IOException {
+    for (Path each : List.of(file, copyOf(file))) {
+      if (!readIfIntact(each).equals(Optional.of(text))) {
+        replace(each, text);
+      }
+    }
+  }
+
+  /**
+   * Returns a file's {@linkplain #replaceWithCopy copy} if only that is intact, or else the file.
+   */
+  public static Path orCopy(Path file) {
+    return readIfIntact(file).isEmpty() && readIfIntact(copyOf(file)).isPresent()
+        ? copyOf(file)
+        : file;
+  }
+
+  /** Returns empty if the file is missing, empty, damaged or unreadable. */
+  static Optional<String> readIfIntact(Path file) {
+    try {
+      return Optional.of(read(file)).filter(text -> !text.isEmpty());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Path copyOf(Path file) {
+    return file.resolveSibling(file.getFileName() + ".copy");
   }
 
   private static byte[] crcOf(byte[] text) {

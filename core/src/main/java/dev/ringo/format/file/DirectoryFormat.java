@@ -28,7 +28,9 @@ public final class DirectoryFormat {
   /** Fails if a node's directory states an unsupported version. Writes nothing. */
   public static void check(Path directory) throws IOException {
     Matcher found =
-        FIELD.matcher(Files.readString(directory.resolve(FILE), StandardCharsets.ISO_8859_1));
+        FIELD.matcher(
+            Files.readString(
+                CheckedFile.orCopy(directory.resolve(FILE)), StandardCharsets.ISO_8859_1));
     if (found.find()
         && IntStream.rangeClosed(OLDEST, VERSION)
             .mapToObj(Integer::toString)

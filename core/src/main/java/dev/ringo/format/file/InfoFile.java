@@ -5,8 +5,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -28,7 +26,7 @@ public final class InfoFile {
             .withFallback(ConfigFactory.parseMap(Map.of("format", FORMAT)))
             .root()
             .render(ConfigRenderOptions.concise());
-    Disk.replace(directory.resolve(NAME), (json + "\n").getBytes(StandardCharsets.UTF_8));
+    CheckedFile.replace(directory.resolve(NAME), json);
   }
 
   /** Returns the persistence id in a directory's info; empty if that cannot be read. */
@@ -43,7 +41,10 @@ public final class InfoFile {
     }
   }
 
-  /** Reads a directory's info; empty if it has none. Fails if it states another format. */
+  /**
+   * Reads a directory's info; empty if it is missing or unreadable. Fails if it states another
+   * format and has a valid CRC, which release 0.1.0 did not write.
+   */
   public static Optional<Config> read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -54,11 +55,11 @@ public final class InfoFile {
     try {
       info = ConfigFactory.parseString(Files.readString(file));
       format = info.getInt("format");
-    } catch (ConfigException | CharacterCodingException e) {
+    } catch (ConfigException | IOException e) {
       // The file is damaged, but its contents can be derived from the other files.
       return Optional.empty();
     }
-    if (format != FORMAT) {
+    if (format != FORMAT && CheckedFile.readIfIntact(file).isPresent()) {
       throw new IOException(
           "%s is in format %d, and this version reads only %d: use the version that wrote it"
               .formatted(directory, format, FORMAT));

@@ -1,5 +1,6 @@
 package dev.ringo.node.server;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -8,10 +9,9 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ringo.embedded.NodeDirectory;
-import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.CheckedFile;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ public record LastAddress(Path file) {
       return Optional.empty();
     }
     try {
-      Config address = ConfigFactory.parseFile(file.toFile(), JSON);
+      Config address = ConfigFactory.parseFile(CheckedFile.orCopy(file).toFile(), JSON);
       return Optional.of(
           new NodeAddress(
               address.getString(HOST), address.getInt(PORT), address.getInt(HTTP_PORT)));
@@ -98,7 +98,7 @@ public record LastAddress(Path file) {
       Map<String, Object> json =
           Map.of(HOST, address.host(), PORT, address.port(), HTTP_PORT, address.httpPort());
       String text = ConfigValueFactory.fromMap(json).render(ConfigRenderOptions.concise());
-      Disk.replace(file, text.getBytes(StandardCharsets.UTF_8));
+      CheckedFile.replaceWithCopy(file, text);
     } catch (IOException e) {
       LoggerFactory.getLogger(LastAddress.class)
           .warn("{} could not be written: {}", file, e.toString());

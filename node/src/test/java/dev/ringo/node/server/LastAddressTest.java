@@ -32,7 +32,10 @@ final class LastAddressTest {
     file.write(LAST);
     assertThat(file.otherThan(original)).isEmpty();
     assertThat(file.otherThan(clone)).contains(original);
+    Files.writeString(file.file(), Files.readString(file.file()).replace("10.", "11."));
+    assertThat(file.otherThan(clone)).contains(original);
     Files.writeString(file.file(), "");
+    Files.delete(directory.resolve("address.copy"));
     assertThat(file.otherThan(clone)).isEmpty();
   }
 

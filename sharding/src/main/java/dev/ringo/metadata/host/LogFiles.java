@@ -65,7 +65,7 @@ public final class LogFiles {
       for (Path directory : marked) {
         readMarkers(directory);
       }
-      isClusterIdSaved = marked.stream().allMatch(it -> Files.exists(it.resolve(CLUSTER_ID)));
+      isClusterIdSaved = marked.stream().noneMatch(it -> readClusterId(it).isEmpty());
       Path directory = Files.createDirectories(node.resolve(DIRECTORY));
       Disk.forceDirectory(node);
       lock =
@@ -85,13 +85,27 @@ public final class LogFiles {
       throw new JournalException(Files.readString(directory.resolve(FORGOTTEN)), null);
     }
     if (Files.exists(directory.resolve(CLUSTER_ID))) {
-      String id =
-          Files.readString(directory.resolve(CLUSTER_ID), StandardCharsets.ISO_8859_1).strip();
-      if (!clusterId.orElse(id).equals(id)) {
+      String id = readClusterId(directory);
+      String other = clusterId.orElse("");
+      if (!id.isEmpty() && !other.isEmpty() && !id.equals(other)) {
         throw new JournalException(
-            marked + " belong to different clusters: compare their files " + CLUSTER_ID, null);
+            marked
+                + " belong to different clusters: compare their files "
+                + CLUSTER_ID
+                + ". If one is only damaged, delete it",
+            null);
       }
-      clusterId = Optional.of(id);
+      clusterId = Optional.of(id.isEmpty() ? other : id);
+    }
+  }
+
+  /** Returns "", which is no cluster's id, if the file is missing or visibly damaged. */
+  private static String readClusterId(Path directory) {
+    try {
+      String line = Files.readString(directory.resolve(CLUSTER_ID));
+      return line.matches("\\p{XDigit}+\n") ? line.strip() : "";
+    } catch (IOException e) {
+      return "";
     }
   }
 
@@ -160,7 +174,7 @@ public final class LogFiles {
           kept ->
               LOG.error(
                   "A file of the metadata log is damaged, and is kept as {}. A majority of the"
-                      + " nodes will restore it. Then delete that copy, which erasures do not reach",
+                      + " nodes will restore it. If all nodes run and 'ringo status' finds no leader, run 'ringo forget --yes'. Then delete that copy, which erasures do not reach",
                   kept));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
