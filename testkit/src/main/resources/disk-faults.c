@@ -9,10 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { SLOTS = 64 };
+enum { SLOTS = 64, SECTORS = 256, SECTOR_BYTES = 4096 };
 /* A positive fault is the delay of each sync in milliseconds. */
 enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3, UNREADABLE = -4, NO_SYNC = -5 };
 enum operation { READ, WRITE, SYNC };
@@ -23,10 +24,16 @@ static struct slot {
   char directory[1020];
 } *slots;
 
+/* The bad sectors follow the slots, and end at inode 0. A healed one has the offset -1. */
+static volatile struct sector {
+  long long device, inode, offset;
+} *sectors;
+
 __attribute__((constructor)) static void map_slots(void) {
-  int fd = open(getenv("DISK_FAULTS"), O_RDONLY);
-  void *mapped = mmap(NULL, SLOTS * sizeof *slots, PROT_READ, MAP_SHARED, fd, 0);
+  int fd = open(getenv("DISK_FAULTS"), O_RDWR);
+  void *mapped = mmap(NULL, SLOTS * sizeof *slots + SECTORS * sizeof *sectors, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   slots = mapped == MAP_FAILED ? NULL : mapped;
+  sectors = slots ? (void *)(slots + SLOTS) : NULL;
   close(fd);
 }
 
@@ -63,19 +70,45 @@ static int fails(const char *path, int fd, enum operation operation) {
   return 0;
 }
 
+/* Whether an operation fails on a bad sector. A negative offset stands for the descriptor's position. */
+static int hits_sector(int fd, enum operation operation, off64_t at, size_t size) {
+  struct stat64 file;
+  if (!sectors || !sectors->inode || !size || fstat64(fd, &file)) return 0;
+  for (volatile struct sector *bad = sectors; bad < sectors + SECTORS && bad->inode; bad++) {
+    if (bad->inode != file.st_ino || bad->device != file.st_dev || bad->offset < 0) continue;
+    if (at < 0) at = fcntl(fd, F_GETFL) & O_APPEND ? file.st_size : lseek64(fd, 0, SEEK_CUR);
+    off64_t start = bad->offset, end = start + SECTOR_BYTES;
+    if (file.st_size <= start || (operation == WRITE && at <= start && at + size >= end)) {
+      bad->offset = -1;
+    } else if (at < end && at + size > start && (operation == WRITE || at < file.st_size)) {
+      errno = EIO;
+      return 1;
+    }
+  }
+  return 0;
+}
+
+static size_t size_of(const struct iovec *parts, int count) {
+  size_t size = 0;
+  while (count > 0) size += parts[--count].iov_len;
+  return size;
+}
+
 #define FORWARD(name, failure, ...)            \
   static __typeof__(name) *next;               \
   if (!next) next = dlsym(RTLD_NEXT, #name);   \
   int outcome = (failure);                     \
   return outcome == SKIPPED ? 0 : outcome ? -1 : next(__VA_ARGS__)
 #define ON_FILE(name, operation, ...) FORWARD(name, fails(NULL, fd, operation), __VA_ARGS__)
+#define ON_RANGE(name, operation, at, size, ...) \
+  FORWARD(name, fails(NULL, fd, operation) || hits_sector(fd, operation, at, size), __VA_ARGS__)
 #define ON_PATH(name, operation, ...) FORWARD(name, fails(path, -1, operation), __VA_ARGS__)
 
-ssize_t read(int fd, void *to, size_t size) { ON_FILE(read, READ, fd, to, size); }
-ssize_t pread64(int fd, void *to, size_t size, off64_t at) { ON_FILE(pread64, READ, fd, to, size, at); }
-ssize_t write(int fd, const void *from, size_t size) { ON_FILE(write, WRITE, fd, from, size); }
-ssize_t writev(int fd, const struct iovec *from, int count) { ON_FILE(writev, WRITE, fd, from, count); }
-ssize_t pwrite64(int fd, const void *from, size_t size, off64_t at) { ON_FILE(pwrite64, WRITE, fd, from, size, at); }
+ssize_t read(int fd, void *to, size_t size) { ON_RANGE(read, READ, -1, size, fd, to, size); }
+ssize_t pread64(int fd, void *to, size_t size, off64_t at) { ON_RANGE(pread64, READ, at, size, fd, to, size, at); }
+ssize_t write(int fd, const void *from, size_t size) { ON_RANGE(write, WRITE, -1, size, fd, from, size); }
+ssize_t writev(int fd, const struct iovec *from, int count) { ON_RANGE(writev, WRITE, -1, size_of(from, count), fd, from, count); }
+ssize_t pwrite64(int fd, const void *from, size_t size, off64_t at) { ON_RANGE(pwrite64, WRITE, at, size, fd, from, size, at); }
 int ftruncate64(int fd, off64_t size) { ON_FILE(ftruncate64, WRITE, fd, size); }
 int fsync(int fd) { ON_FILE(fsync, SYNC, fd); }
 int fdatasync(int fd) { ON_FILE(fdatasync, SYNC, fd); }

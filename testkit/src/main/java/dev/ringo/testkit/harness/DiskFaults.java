@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,14 +16,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Breaks directories for the nodes that were started with {@link #injectInto}. A fault takes effect
- * at once, and outlasts restarts. Needs Linux and {@code cc}. Thread-safe.
+ * Breaks directories and sectors for the nodes that were started with {@link #injectInto}. A fault
+ * takes effect at once, and outlasts restarts. Needs Linux and {@code cc}. Thread-safe.
  */
 public final class DiskFaults {
+
+  public static final int SECTOR_BYTES = 4096;
 
   // The layout and the codes of disk-faults.c.
   private static final int SLOTS = 64;
   private static final int SLOT_BYTES = 1024;
+  private static final int SECTOR_TABLE_BYTES = 256 * 3 * Long.BYTES;
   private static final int IO_ERROR = -1;
   private static final int READ_ONLY = -2;
   private static final int HANG = -3;
@@ -30,17 +35,27 @@ public final class DiskFaults {
 
   private final Map<String, String> environment;
   private final MappedByteBuffer slots;
+  private final LongBuffer sectors;
   private final List<Path> directories = new ArrayList<>();
 
-  /** Compiles the library into an existing directory. */
+  /** Compiles the library into an existing directory, unless that has it. */
   public DiskFaults(Path scratch) throws IOException {
     Path library = scratch.resolve("disk-faults.so").toAbsolutePath();
     Path control = scratch.resolve("disk-faults").toAbsolutePath();
-    SystemCommand.compile("/disk-faults.c", library, "-shared", "-fPIC");
+    if (Files.notExists(library)) {
+      SystemCommand.compile("/disk-faults.c", library, "-shared", "-fPIC");
+    }
     try (RandomAccessFile file = new RandomAccessFile(control.toFile(), "rw")) {
-      slots = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, (long) SLOTS * SLOT_BYTES);
+      slots =
+          file.getChannel()
+              .map(
+                  FileChannel.MapMode.READ_WRITE,
+                  0,
+                  (long) SLOTS * SLOT_BYTES + SECTOR_TABLE_BYTES);
     }
     slots.order(ByteOrder.nativeOrder());
+    sectors =
+        slots.slice(SLOTS * SLOT_BYTES, SECTOR_TABLE_BYTES).order(slots.order()).asLongBuffer();
     environment = Map.of("LD_PRELOAD", library.toString(), "DISK_FAULTS", control.toString());
   }
 
@@ -79,6 +94,21 @@ public final class DiskFaults {
 
   public void heal(Path directory) {
     set(directory, 0);
+  }
+
+  /**
+   * Fails reads and partial writes of the sector around a byte offset with EIO, until it is
+   * overwritten as a whole or truncated away. The fault is bound to the inode, so keep a hard link
+   * if the file may be deleted. Memory mappings are not affected.
+   */
+  public synchronized void failSector(Path file, long offset) throws IOException {
+    sectors.put((Long) Files.getAttribute(file, "unix:dev"));
+    sectors.put((Long) Files.getAttribute(file, "unix:ino"));
+    sectors.put(offset - offset % SECTOR_BYTES);
+  }
+
+  public synchronized void healSectors() {
+    sectors.clear().put(0, new long[sectors.capacity()]);
   }
 
   private synchronized void set(Path directory, int fault) {
