@@ -334,7 +334,7 @@ final class DataFile {
     int length = bytes.remaining();
     dirty = true;
     try {
-      Disk.writeAll(channel(), end, bytes);
+      heads.writeData(channel(), end, bytes);
     } catch (IOException e) {
       tryTruncate(e);
       throw e;

@@ -37,7 +37,6 @@ final class HeadsFile {
   static final String NAME = "heads";
 
   private static final Logger LOG = LoggerFactory.getLogger(HeadsFile.class);
-  private static final int SECTOR_BYTES = 4096;
 
   private interface Visitor {
     void visit(Heads heads) throws IOException;
@@ -136,7 +135,8 @@ final class HeadsFile {
       throws IOException {
     byte[] bytes = new byte[(int) Math.max(0, Math.min(length, file.size() - offset))];
     for (int at = 0; at < bytes.length; ) {
-      int size = (int) Math.min(bytes.length - at, SECTOR_BYTES - (offset + at) % SECTOR_BYTES);
+      int size =
+          (int) Math.min(bytes.length - at, Disk.SECTOR_BYTES - (offset + at) % Disk.SECTOR_BYTES);
       try {
         ByteBuffer.wrap(bytes).put(at, Disk.read(file, offset + at, size));
       } catch (IOException e) {
@@ -152,7 +152,7 @@ final class HeadsFile {
 
   /**
    * Reads a range of the data file, with the heads and zeros in place of unreadable sectors. These
-   * are never overwritten, because they may become readable again.
+   * are overwritten only by {@link #writeData}, because they may become readable again.
    *
    * @throws IOException as a device error, if the heads of such a sector are missing
    */
@@ -174,6 +174,33 @@ final class HeadsFile {
           }
         });
     return failed.isEmpty() ? bytes : Disk.read(file, offset, length);
+  }
+
+  /**
+   * Appends to the data file, or repeats an append. The kernel cannot write a part of an unreadable
+   * sector, so such a sector is written whole, with holes for the earlier values in it.
+   */
+  void writeData(FileChannel file, long offset, ByteBuffer bytes) throws IOException {
+    try {
+      Disk.writeAll(file, offset, bytes.duplicate());
+    } catch (IOException e) {
+      if (!Disk.isDeviceError(e)) {
+        throw e;
+      }
+      flush();
+      long end = offset + bytes.remaining();
+      long size = Math.max(end, file.size());
+      int before = (int) (offset % Disk.SECTOR_BYTES);
+      int after = Math.floorMod(-end, Disk.SECTOR_BYTES);
+      ByteBuffer sectors =
+          ByteBuffer.allocate(before + bytes.remaining() + after)
+              .put(0, readAround(file, offset - before, before))
+              .position(before)
+              .put(bytes.duplicate())
+              .put(readSectors(file, end, after, new BitSet()));
+      Disk.writeAll(file, offset - before, sectors.clear());
+      file.truncate(size);
+    }
   }
 
   /** Returns {@link #readAround} for an open data file. */

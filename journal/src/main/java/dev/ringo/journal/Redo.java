@@ -303,7 +303,7 @@ final class Redo implements AutoCloseable {
     FileChannel channel = open(target.file);
     if (rewrite || !has(channel, record.offset(), record.bytes())) {
       changedBytes += record.bytes().remaining();
-      Disk.writeAll(channel, record.offset(), record.bytes().duplicate());
+      new HeadsFile(target.file).writeData(channel, record.offset(), record.bytes());
     }
     target.end = record.offset() + record.bytes().remaining();
     target.farthest = Math.max(target.farthest, target.end);
