@@ -373,6 +373,28 @@ final class BucketImportTest {
   }
 
   @Test
+  void anIncompleteHistoryIsNotPublished() {
+    ok("PUT", from + "?versioning", VERSIONING.formatted("Enabled"));
+    ok("PUT", from + "?policy", POLICY.formatted(from));
+    addVersion("PUT");
+    String unreadable = addVersion("PUT");
+    isDenied = uri -> uri.endsWith(unreadable.substring(unreadable.indexOf("versionId=")));
+    assertThat(importExitsWith(1)).contains("would publish");
+  }
+
+  @Test
+  void nothingIsCopiedUnderOtherLifecycleRules() {
+    importExitsWith(0);
+    ok(
+        "PUT",
+        to + "?lifecycle",
+        "<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix></Prefix><Expiration><Days>9</Days></Expiration></Rule></LifecycleConfiguration>");
+    ok("PUT", from + "/k", "x");
+    importExitsWith(1);
+    assertThat(copiedKeys()).isEmpty();
+  }
+
+  @Test
   void aPolicyPublishesNothingThatIsPrivateInEitherStore() {
     ok("PUT", from + "?policy", POLICY.formatted(from));
     importExitsWith(0);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -77,6 +78,9 @@ public final class BucketImport {
   private final LongAdder extra = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
+  /** The keys whose current version in Ringo is an earlier one of the source. */
+  private final Set<String> outdated = ConcurrentHashMap.newKeySet();
+
   private BucketImport(RemoteBucket source, RemoteBucket target, Options options) {
     this.source = source;
     this.target = target;
@@ -126,14 +130,17 @@ public final class BucketImport {
     if (hasLock && target.objectLock().isEmpty()) {
       target.setDefaultRetention(Optional.empty());
     }
-    // First, as other rules could expire the copies.
-    copySetting(settings, Setting.LIFECYCLE);
+
     try {
+      copySetting(settings, Setting.LIFECYCLE);
+      verify(
+          failed.sum() == 0 || !target.hasEnabledRules(),
+          "nothing was copied, as Ringo's lifecycle rules could expire it");
       copyKeys(versioning.isPresent(), own.isPresent());
     } finally {
       progress.clear();
+      own.filter(any -> !hasLock && target.isReachable()).ifPresent(target::setVersioning);
     }
-    own.filter(any -> !hasLock).ifPresent(target::setVersioning);
     Stream.of(Setting.values())
         .filter(it -> it != Setting.LIFECYCLE)
         .forEach(it -> copySetting(settings, it));
@@ -144,7 +151,7 @@ public final class BucketImport {
     if (!options.skipped().contains(setting)) {
       attempt(
           "setting " + setting.name().toLowerCase(Locale.ROOT),
-          () -> settings.copy(setting, extra.sum() > 0));
+          () -> settings.copy(setting, extra.sum() > 0 || !outdated.isEmpty()));
     }
   }
 
@@ -194,10 +201,15 @@ public final class BucketImport {
         options.deletes() || !difference.hidesNewer(),
         "Ringo has a newer version; --delete replaces it");
     unchanged.add(difference.copies().size());
+    if (!difference.copies().isEmpty()) {
+      outdated.add(key);
+    }
     for (ListedVersion version : difference.missing()) {
       copier.copy(version);
       copied.increment();
+      outdated.add(key);
     }
+    outdated.remove(key);
     // Without versioning, the copy has replaced it.
     List<ListedVersion> left = isVersioned || wanted.isEmpty() ? difference.extra() : List.of();
     boolean isRemoved = attempt(key, () -> left.forEach(this::remove));

@@ -9,6 +9,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.ChecksumMode;
+import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
 import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
@@ -64,6 +65,13 @@ record RemoteBucket(S3Client s3, String name) {
     } catch (S3Exception unsetOrDenied) {
       return false;
     }
+  }
+
+  boolean hasEnabledRules() {
+    return ifSet(() -> s3.getBucketLifecycleConfiguration(it -> it.bucket(name)).rules())
+        .orElse(List.of())
+        .stream()
+        .anyMatch(it -> it.status() == ExpirationStatus.ENABLED);
   }
 
   boolean isReachable() {

@@ -77,7 +77,8 @@ record SettingCopier(RemoteBucket source, RemoteBucket target, boolean deletes) 
       case POLICY -> {
         if (!grantsOf(source).equals(grantsOf(target))) {
           verify(
-              !hasExtraVersions, "it would publish objects that only Ringo has: set it yourself");
+              !hasExtraVersions,
+              "it would publish objects that the source does not serve: set it yourself");
           String policy =
               policyOf(source).orElseThrow().replace(":::" + source.name(), ":::" + name);
           to.putBucketPolicy(it -> it.bucket(name).policy(policy));

@@ -77,7 +77,9 @@ final class VersionCopier {
   /** Compares what neither a listing shows nor {@link #update} can change. */
   boolean isCopy(ListedVersion original, ListedVersion copy) {
     return inSource(original).metadata().equals(inTarget(copy).metadata())
-        && inSource(original).checksum().equals(inTarget(copy).checksum());
+        // Release 0.1.0 copied no checksums.
+        && (inTarget(copy).checksum().isEmpty()
+            || inSource(original).checksum().equals(inTarget(copy).checksum()));
   }
 
   boolean isLocked(ListedVersion copy) {

@@ -330,7 +330,7 @@ public final class Scrubber {
       log.save(damaged);
     }
     if (requested.stream().noneMatch(published::containsKey)) {
-      requested.removeIf(chunk -> !hasReplica(chunk));
+      requested.removeIf(chunk -> !hasReplica(chunk) || health.hasLostEvents(chunk));
     }
     requested.stream()
         .filter(published::containsKey)
