@@ -327,6 +327,7 @@ final class DataFile {
     apply(deletion);
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // The committer allocates a buffer for each write.
   private synchronized void write(long offset, ByteBuffer bytes) throws IOException {
     if (offset != end) {
       throw new IllegalStateException(path() + " ends at " + end + ", not at " + offset);
