@@ -24,6 +24,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.Granted;
@@ -289,13 +290,15 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     start();
     TestProbe<Object> nothing = testKit.createTestProbe();
     host.tell(new ReplicaHost.FindReplica(CHUNK.id(), nothing.ref().narrow()));
-    host.tell(new ClaimReplica(claimOf(CHUNK, REPLICA, EPOCH), nothing.ref().narrow()));
+    assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Protocol.ReplicaDamaged.class);
     nothing.expectNoMessage(Duration.ofMillis(300));
 
     Path replica = directory.resolve("rdomain-" + CHUNK.id());
     Path value = Files.writeString(replica.resolve("value-1-00000002"), "may be the last there is");
     host.tell(new ReplicaHost.QuarantineReplica(CHUNK.id()));
-    assertThat(claim(REPLICA, new Epoch(9, 1)).reply()).isInstanceOf(ReplicaGone.class);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> claim(REPLICA, new Epoch(9, 1)).reply() instanceof ReplicaGone);
     assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
     assertThat(replica.toFile().list()).containsExactly("value-1-00000002");
     assertThatThrownBy(() -> LocalReplicaInventory.blobNamesIn(replica))

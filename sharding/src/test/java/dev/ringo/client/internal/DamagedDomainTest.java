@@ -121,7 +121,8 @@ final class DamagedDomainTest {
   }
 
   @Test
-  void aReplicaThatLostItsFirstBlockIsReplaced() throws IOException {
+  void aReplicaThatLostItsFirstBlockAndItsHeadsIsReplaced() throws IOException {
+    ReplicaOnDisk.deleteHeads(cluster.system(member), CHUNK);
     ReplicaOnDisk.zero(data, 0, BLOCK);
     awaitReplacement();
   }
@@ -139,6 +140,8 @@ final class DamagedDomainTest {
     Awaitility.await("passivation on the owner's node and on the other")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> isPassivated(member - 1) && isPassivated(member));
+    // The open chunk keeps its heads, so it is repaired in place.
+    ReplicaOnDisk.deleteHeads(cluster.system(member), CHUNK);
     ReplicaOnDisk.zero(data, BLOCK, 2 * BLOCK);
     Path open = ChunkFile.of(data.getParent().getParent(), NAME, 1);
     int claim = Files.readString(open.resolve("data"), ISO_8859_1).indexOf("claimed");
@@ -185,6 +188,8 @@ final class DamagedDomainTest {
   void unreadableReplicasOfADeletedDomainAreQuarantined() throws Exception {
     Path index = otherData.resolveSibling("index");
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.deleteIfExists(index));
+    ReplicaOnDisk.deleteHeads(cluster.system(member - 1), CHUNK);
+    ReplicaOnDisk.deleteHeads(cluster.system(member), CHUNK);
     ReplicaOnDisk.zero(otherData, BLOCK, 2 * BLOCK);
     ReplicaOnDisk.zero(data, 0, BLOCK);
     reload(member - 1);

@@ -122,13 +122,14 @@ final class UnlistedDomainsTest {
         data.seek(1_000);
         data.write(new byte[4_096]);
       }
+      Files.delete(replica.resolve("heads"));
       cluster.join(node);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
-                      .isEqualTo("1 chunk has no readable replica on any reachable node."));
+                      .isEqualTo("1 chunk is offline: no in-sync replica is reachable."));
     }
   }
 }
