@@ -116,6 +116,14 @@ public final class LocalCluster implements AutoCloseable {
     return joinAndStart(system(true, settings));
   }
 
+  /** Starts a member with replicas, whose join may make the others leave before all are seen up. */
+  void joinAsSuccessor() {
+    ActorSystem<Void> late = system(true, settings);
+    systems.add(late);
+    join(late);
+    RingoStore.start(late);
+  }
+
   /** Starts another member with replicas and with settings of its own, and returns its number. */
   public int join(Map<String, Object> own) {
     Map<String, Object> all = new HashMap<>(settings);

@@ -210,7 +210,7 @@ final class MovingReplicasTest {
       Awaitility.await("a node to wait for a successor")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> cluster.client(1).leaveStatus().waitingFor().toString().contains("to join"));
-      cluster.join();
+      cluster.joinAsSuccessor();
       cluster.awaitTermination(1);
       cluster.awaitTermination(0);
       checkAll(cluster.client(0));

@@ -126,6 +126,7 @@ final class OfflineChunksTest {
 
       Path damaged = ChunkFile.of(nodes.get(3).path(), unreadable, 0).resolve("data");
       ReplicaOnDisk.zero(damaged, 0, 16);
+      Files.delete(damaged.resolveSibling("heads"));
       ActorSystem<?> returned = cluster.system(cluster.join(nodes.get(3)));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
