@@ -42,7 +42,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Unmodified S3 clients against three nodes with TLS and tokens, one of which is killed. */
-@Tag("system")
+@Tag("nightly")
 final class S3ClientsIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Backups in a bucket of S3Proxy, which checks signatures. It runs in a process of its own, with
  * many libraries that Maven fetches only for this test.
  */
-@Tag("system")
+@Tag("nightly")
 final class BucketIT {
 
   private static final long MINUTES = 10;

@@ -95,6 +95,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("nightly")
   void anApplicationJoinsNodesThatEncryptWithTheSettingsOfThePage() throws Exception {
     int port = PortRange.firstOf(3);
     try (Launcher node =
