@@ -95,22 +95,34 @@ final class ReplicaRewriteTest {
 
   private static DomainName fill(ActorSystem<?> system, String name, int puts, int valueBytes)
       throws Exception {
+    Bucket bucket = fillFirstChunk(system, name, puts, valueBytes);
+    put(system, bucket, valueBytes);
+    return bucket.name();
+  }
+
+  private static Bucket fillFirstChunk(ActorSystem<?> system, String name, int puts, int valueBytes)
+      throws Exception {
     ObjectStore store = Services.of(system).objects().within(AWAIT_TIMEOUT);
     await(store.buckets().create(DomainName.of(name), List.of()));
     Bucket bucket = await(store.buckets().find(DomainName.of(name)));
-    for (int i = 0; i <= puts; i++) {
-      if (i == puts) {
-        closed(system, bucket.name());
-      }
-      await(
-          store.put(
-              bucket,
-              "key",
-              Content.of(new byte[valueBytes]),
-              Metadata.NONE,
-              WriteOptions.DEFAULT));
+    for (int i = 0; i < puts; i++) {
+      put(system, bucket, valueBytes);
     }
-    return bucket.name();
+    closed(system, bucket.name());
+    return bucket;
+  }
+
+  private static void put(ActorSystem<?> system, Bucket bucket, int valueBytes) throws Exception {
+    await(
+        Services.of(system)
+            .objects()
+            .within(AWAIT_TIMEOUT)
+            .put(
+                bucket,
+                "key",
+                Content.of(new byte[valueBytes]),
+                Metadata.NONE,
+                WriteOptions.DEFAULT));
   }
 
   private static PublishedReplica closed(ActorSystem<?> system, DomainName bucket) {
@@ -269,7 +281,9 @@ final class ReplicaRewriteTest {
   @ValueSource(booleans = {false, true})
   void aFailedRepairOfABlobIsRetriedUntilItSucceedsOrIsObsolete(boolean compacts) throws Exception {
     ActorSystem<?> system = cluster.system(0);
-    DomainName bucket = fill(system, "blob-" + compacts, 1, 300_000);
+    // Only a live value counts as damaged.
+    Bucket live = fillFirstChunk(system, "blob-" + compacts, 1, 300_000);
+    DomainName bucket = live.name();
     PublishedReplica replica = closed(system, bucket);
     closed(cluster.system(1), bucket);
     int index = replica.stored().indexesOf(KEY, replica.seal()).findFirst().orElseThrow();
@@ -287,7 +301,13 @@ final class ReplicaRewriteTest {
         .tell(new BlobHost.Check(replica.info().id(), blob, system.ignoreRef()));
     eventually(() -> assertThat(local.health().report(List.of(replica)).damaged()).isOne());
     if (compacts) {
-      compact(system, bucket);
+      put(system, live, 300_000);
+      // The scrubber may be removing the dead blob too.
+      eventually(
+          () -> {
+            compact(system, bucket);
+            assertThat(closed(system, bucket).stored().entryAt(index).blobRef()).isEmpty();
+          });
     } else {
       Files.move(hidden, other);
     }
