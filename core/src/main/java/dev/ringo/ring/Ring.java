@@ -48,10 +48,15 @@ public final class Ring {
    */
   private final Optional<Ring> unweighted;
 
+  private final Set<NodeId> demoted;
+
+  /** The ring without the demoted nodes; empty if none is, or all are. */
+  private final Optional<Ring> undemoted;
+
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
   private final PreferenceList[] preferenceLists = new PreferenceList[ChunkId.SHARDS];
 
-  private Ring(Map<NodeId, NodeProfile> profiles, int tokensPerNode) {
+  private Ring(Map<NodeId, NodeProfile> profiles, Set<NodeId> demoted, int tokensPerNode) {
     this.profiles = Map.copyOf(profiles);
     this.hosts = hostsOf(profiles, any -> true);
     this.hasZones = profiles.values().stream().anyMatch(node -> !node.zone().isEmpty());
@@ -61,6 +66,12 @@ public final class Ring {
         Optional.of(hostsOf(profiles, node -> !node.isWeighted()))
             .filter(rest -> rest.size() < profiles.size())
             .map(rest -> of(rest, tokensPerNode));
+    this.demoted = Set.copyOf(demoted);
+    Map<NodeId, String> others = new HashMap<>(hosts);
+    this.undemoted =
+        others.keySet().removeAll(demoted) && !others.isEmpty()
+            ? Optional.of(of(others, tokensPerNode))
+            : Optional.empty();
     this.nodes = List.copyOf(hosts.keySet());
     this.tokens = RingTokens.of(nodes, tokensPerNode);
     this.shardOwners = nodes.isEmpty() ? new int[0] : assignShards();
@@ -80,10 +91,19 @@ public final class Ring {
 
   /** Like {@link #of}, for nodes with zones and capacities. */
   public static Ring ofProfiles(Map<NodeId, NodeProfile> profiles, int tokensPerNode) {
+    return ofProfiles(profiles, Set.of(), tokensPerNode);
+  }
+
+  /**
+   * Creates a ring whose demoted nodes keep their replicas, but own no shards unless all nodes are
+   * demoted.
+   */
+  public static Ring ofProfiles(
+      Map<NodeId, NodeProfile> profiles, Set<NodeId> demoted, int tokensPerNode) {
     if (tokensPerNode < 1) {
       throw new IllegalArgumentException("a node has at least 1 token, not " + tokensPerNode);
     }
-    return new Ring(profiles, tokensPerNode);
+    return new Ring(profiles, demoted, tokensPerNode);
   }
 
   private static SortedMap<NodeId, String> hostsOf(
@@ -166,13 +186,18 @@ public final class Ring {
 
   /** Returns how many shards a node owns. */
   public int shardsOf(NodeId node) {
-    int index = nodes.indexOf(node);
-    return (int) IntStream.of(shardOwners).filter(owner -> owner == index).count();
+    return (int)
+        IntStream.range(0, shardOwners.length).filter(shard -> ownerOf(shard).equals(node)).count();
   }
 
   /** Returns the node that owns a shard. The ring must not be empty. */
   public NodeId ownerOf(int shard) {
-    return nodes.get(shardOwners[shard]);
+    return undemoted.isPresent() ? undemoted.get().ownerOf(shard) : nodes.get(shardOwners[shard]);
+  }
+
+  /** Returns the nodes that are slow or stopping, also those that have left the ring. */
+  public Set<NodeId> demoted() {
+    return demoted;
   }
 
   /**

@@ -76,6 +76,14 @@ public record Membership(
             .anyMatch(node -> !joining.contains(node) && !ring.hosts().containsKey(node));
   }
 
+  /**
+   * Whether a node is reachable, and neither slow nor stopping. Requests use other nodes only as a
+   * last resort.
+   */
+  public boolean isResponsive(NodeId node) {
+    return reachable.contains(node) && !ring.demoted().contains(node);
+  }
+
   /** Whether a store is a member. */
   public boolean contains(StoreId store) {
     return Long.valueOf(store.store()).equals(stores.get(store.node()));

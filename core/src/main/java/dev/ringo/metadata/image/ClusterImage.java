@@ -6,8 +6,10 @@ import dev.ringo.ring.NodeName;
 import dev.ringo.ring.StoreId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +75,19 @@ public record ClusterImage(
 
   /** Returns the stores whose processes are, or were until they stopped, in the Akka cluster. */
   public List<StoreRegistration> joined() {
-    return stores.stream().filter(it -> it.state() == State.JOINED).toList();
+    return stores.stream().filter(it -> it.state().hasJoined()).toList();
+  }
+
+  public List<StoreRegistration> slow() {
+    return stores.stream().filter(it -> it.state() == State.SLOW).toList();
+  }
+
+  /** Returns the nodes whose state {@link State#isDemoted}. */
+  public Set<NodeId> demoted() {
+    return stores.stream()
+        .filter(it -> it.state().isDemoted())
+        .map(it -> it.store().node())
+        .collect(Collectors.toSet());
   }
 
   /** Returns the stores whose disks have failed. */
@@ -109,7 +123,7 @@ public record ClusterImage(
   }
 
   public boolean hasJoined(long uid) {
-    return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent();
+    return findProcess(uid).filter(it -> it.state().hasJoined()).isPresent();
   }
 
   public ClusterImage withUnconfirmedRecovery(boolean isUnconfirmed) {
@@ -169,6 +183,6 @@ public record ClusterImage(
     List<Long> all = Stream.concat(downed.stream(), uids.stream()).distinct().toList();
     List<Long> latest = all.subList(Math.max(0, all.size() - MAX_DOWNED), all.size());
     return new ClusterImage(stores, forgottenStores, latest, version, isRecoveryUnconfirmed)
-        .update(uids, it -> it.state() == State.JOINED ? it.in(State.REGISTERED) : it);
+        .update(uids, it -> it.state().hasJoined() ? it.in(State.REGISTERED) : it);
   }
 }

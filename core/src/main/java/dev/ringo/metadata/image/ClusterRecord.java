@@ -75,7 +75,12 @@ public sealed interface ClusterRecord extends MetadataRecord {
           || cluster.stores().stream().filter(isReplaced).anyMatch(old -> old.offset() > basedOn)) {
         return Optional.empty();
       }
-      State state = cluster.hasJoined(location.uid()) ? State.JOINED : State.REGISTERED;
+      State state =
+          cluster
+              .findProcess(location.uid())
+              .map(StoreRegistration::state)
+              .filter(State::hasJoined)
+              .orElse(State.REGISTERED);
       StoreHistory known = before.map(StoreRegistration::history).orElse(StoreHistory.NONE);
       StoreHistory history =
           cluster.findProcess(location.uid()).isPresent() ? known : known.afterStart(disk, offset);
@@ -162,7 +167,11 @@ public sealed interface ClusterRecord extends MetadataRecord {
     return cluster
         .findProcess(uid)
         .filter(any -> !cluster.downed().contains(uid))
-        .map(any -> cluster.update(List.of(uid), it -> it.in(State.JOINED)).at(offset));
+        .map(
+            any ->
+                cluster
+                    .update(List.of(uid), it -> it.state().hasJoined() ? it : it.in(State.JOINED))
+                    .at(offset));
   }
 
   /**
@@ -212,6 +221,37 @@ public sealed interface ClusterRecord extends MetadataRecord {
                       .down(List.of(uid))
                       .update(List.of(uid), it -> it.with(it.history().retired(failure)))
                       .at(offset));
+    }
+  }
+
+  /**
+   * Records that a member has turned slow, or has recovered. Fewer than half of the stores can be
+   * slow.
+   */
+  @CodecTag(9)
+  record MarkSlow(long uid, boolean isSlow) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster
+          .findProcess(uid)
+          .filter(it -> it.state() == (isSlow ? State.JOINED : State.SLOW))
+          .filter(any -> !isSlow || 2 * (cluster.slow().size() + 1) < cluster.stores().size())
+          .map(
+              any ->
+                  cluster
+                      .update(List.of(uid), it -> it.in(isSlow ? State.SLOW : State.JOINED))
+                      .at(offset));
+    }
+  }
+
+  /** Announces a member's planned stop, like Kafka's controlled shutdown (KIP-841). */
+  @CodecTag(10)
+  record BeginShutdown(long uid) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster.hasJoined(uid)
+          ? Optional.of(cluster.update(List.of(uid), it -> it.in(State.STOPPING)).at(offset))
+          : Optional.empty();
     }
   }
 }

@@ -28,7 +28,25 @@ public record StoreRegistration(
     JOINED,
     /** It has exited with the store in its memory. */
     @CodecTag(2)
-    LOST
+    LOST,
+    /** It has joined, and is much slower than its peers. */
+    @CodecTag(3)
+    SLOW,
+    /** It has joined, and hands its work over before a planned stop. It may have stopped since. */
+    @CodecTag(4)
+    STOPPING;
+
+    public boolean hasJoined() {
+      return this == JOINED || isDemoted();
+    }
+
+    /**
+     * Whether it gets no leadership, ownership or reads, and nobody waits for it, while other
+     * stores can do the work.
+     */
+    public boolean isDemoted() {
+      return this == SLOW || this == STOPPING;
+    }
   }
 
   public NodeName name() {

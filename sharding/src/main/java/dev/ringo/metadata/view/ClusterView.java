@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Which nodes are present, from Akka Cluster and the metadata log. Thread-safe. */
@@ -234,7 +235,10 @@ public final class ClusterView {
   private Ring ringOf(Map<NodeId, Member> nodes) {
     Ring known = membership.ring();
     Map<NodeId, NodeProfile> current = profilesOf(nodes);
-    return known.profiles().equals(current) ? known : Ring.ofProfiles(current, tokensPerNode);
+    Set<NodeId> demoted = image().demoted();
+    return known.profiles().equals(current) && known.demoted().equals(demoted)
+        ? known
+        : Ring.ofProfiles(current, demoted, tokensPerNode);
   }
 
   private Map<NodeId, NodeProfile> profilesOf(Map<NodeId, Member> nodes) {
