@@ -13,6 +13,12 @@ import java.util.function.Predicate;
  * majority.
  */
 final class InSyncRule {
+  /** The maximum lag grows by this multiple of the stores' typical latency. */
+  private static final int LATENCY_FACTOR = 10;
+
+  /** It grows at most to this multiple, where the failure detector takes over. */
+  private static final int MAX_GROWTH = 5;
+
   private final Ownership ownership;
   private final ReplicaTracker tracker;
   private final long maxLag;
@@ -26,15 +32,22 @@ final class InSyncRule {
     this.nodes = nodes;
   }
 
-  /** Samples the lag of all replicas. Returns whether one has just become admissible, or full. */
+  /**
+   * Samples the lag of all replicas. Returns whether one should be admitted or excluded at once.
+   */
   boolean observe() {
     long now = nodes.now();
+    long tolerated =
+        Math.min(maxLag + LATENCY_FACTOR * nodes.typicalLatency(), MAX_GROWTH * maxLag);
+    boolean hasSpare =
+        ownership.state().inSync().size() > tracker.minInSync() && !ownership.isClosed();
     boolean isUrgent = false;
     for (Progress replica : tracker.all()) {
-      ReplicaLag lag = lags.computeIfAbsent(replica, it -> new ReplicaLag(it, maxLag, now));
-      lag.observe(ownership, now);
+      lags.computeIfAbsent(replica, ReplicaLag::new).observe(ownership, now, tolerated);
       isUrgent |=
-          isInSync(replica) ? refusesEntries(replica) : isComplete(replica) && !lag.isSlow();
+          isInSync(replica)
+              ? refusesEntries(replica) || (hasSpare && isBehind(replica) && isDemoted(replica))
+              : isComplete(replica) && !isDemoted(replica);
     }
     return isUrgent;
   }
@@ -46,10 +59,7 @@ final class InSyncRule {
         tracker.count(it -> isInSync(it) && isWorking(it)) < tracker.minInSync()
             || tracker.hasLoneSurvivor();
     Predicate<Progress> isCandidate =
-        it ->
-            !isInSync(it)
-                && isWorking(it)
-                && (isShort || ownership.isClosed() || !lags.get(it).isSlow());
+        it -> !isInSync(it) && isWorking(it) && (isShort || ownership.isClosed() || !isDemoted(it));
     tracker.all().forEach(it -> it.isAwaited = isCandidate.test(it) && lags.get(it).isClose());
     ownership.reevaluate();
     if (ownership.mayChange()) {
@@ -67,7 +77,7 @@ final class InSyncRule {
     inSync.removeIf(it -> it.isGone || it.isDamaged || nodes.hasFailed(it.replica));
     List<Progress> slow =
         inSync.stream()
-            .filter(it -> isInSync(it) && isBehind(it) && (!isWorking(it) || lags.get(it).isSlow()))
+            .filter(it -> isInSync(it) && isBehind(it) && (!isWorking(it) || isDemoted(it)))
             .sorted(Comparator.comparing(this::isWorking).thenComparing(Progress::isAvailable))
             .limit(Math.max(0, inSync.size() - tracker.minInSync()))
             .toList();
@@ -80,16 +90,17 @@ final class InSyncRule {
         ownership.state().status() == ChunkState.Status.NEW
             && next.stream().allMatch(this::isComplete);
     if ((activates || !inSync.equals(ownership.state().inSync()))
-        && next.stream().anyMatch(this::isComplete)
-        && ownership.change(inSync, List.of())) {
-      tracker.all().stream()
-          .filter(it -> isInSync(it) && !next.contains(it))
-          .forEach(it -> lags.get(it).onExcluded());
+        && next.stream().anyMatch(this::isComplete)) {
+      ownership.change(inSync, List.of());
     }
   }
 
   private boolean isInSync(Progress replica) {
     return ownership.state().inSync().contains(replica.replica);
+  }
+
+  private boolean isDemoted(Progress replica) {
+    return !nodes.isResponsive(replica.replica);
   }
 
   private boolean isComplete(Progress replica) {

@@ -4,60 +4,44 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Tells whether one replica delays its chunk. It samples how much later than a majority the replica
- * stores an entry or confirms a read, and adds the long delays up in a leaky bucket. The bucket
- * grows with each exclusion, which damps a flapping disk. Times are in the caller's unit.
+ * Samples how long one replica takes to store an entry or to confirm a read, and how much longer
+ * than a majority. Times are in the caller's unit.
  */
 final class ReplicaLag {
-  /** Delays below the maximum lag divided by this are normal. */
-  private static final int NOISE_DIVISOR = 20;
-
-  /** So are those below this multiple of the majority's latency. */
+  /** A replica may be behind a majority for this multiple of the majority's own latency. */
   private static final int NOISE_FACTOR = 3;
 
-  /** The bucket loses the elapsed time divided by this. */
-  private static final int LEAK_DIVISOR = 4;
-
-  private static final int MAX_PENALTY = 8;
+  /** Clients do not notice the maximum lag divided by this. */
+  private static final int NOISE_DIVISOR = 10;
 
   /** What the replica has yet to reach, and since when. */
   private record Sample(long index, long round, long start) {}
 
   private final Progress progress;
-  private final long maxLag;
   private Optional<Sample> sample = Optional.empty();
 
   /** When a majority reached the sample. */
   private OptionalLong overtaken = OptionalLong.empty();
 
   private long now;
-  private long lastSampled;
+  private long maxLag;
   private long lastDuration = Long.MAX_VALUE;
-  private long level;
+  private boolean isGaining;
 
-  /** The size of the bucket during an exclusion, as a multiple of the maximum lag. */
-  private int penalty;
-
-  private boolean isExcluded;
-
-  /**
-   * Whether every delay since the exclusion was long. Each one then fills the bucket, however rare
-   * they are.
-   */
-  private boolean isAlwaysSlow;
-
-  ReplicaLag(Progress progress, long maxLag, long now) {
+  ReplicaLag(Progress progress) {
     this.progress = progress;
-    this.maxLag = maxLag;
-    this.now = now;
-    this.lastSampled = now;
   }
 
   /** Must be called after each append, read and reply, and before the queries. */
-  void observe(Ownership ownership, long time) {
+  void observe(Ownership ownership, long time, long currentMaxLag) {
     now = time;
+    maxLag = currentMaxLag;
     if (sample.isPresent() && hasReached(progress)) {
-      finishSample(isExcluded || ownership.state().inSync().contains(progress.replica));
+      long duration = now - sample.get().start();
+      isGaining = duration < lastDuration / 2;
+      lastDuration = duration;
+      sample = Optional.empty();
+      overtaken = OptionalLong.empty();
     }
     if (sample.isEmpty()
         && !progress.hasReached(ownership.log().last(), ownership.roundInFlight())) {
@@ -68,64 +52,30 @@ final class ReplicaLag {
         && ownership.tracker.count(this::hasReached) >= ownership.tracker.minInSync()) {
       overtaken = OptionalLong.of(now);
     }
-    if (isExcluded && leaked() + delay() < maxLag / 2) {
-      isExcluded = false;
-      level = 0;
-    }
   }
 
   private boolean hasReached(Progress replica) {
     return replica.hasReached(sample.orElseThrow().index(), sample.orElseThrow().round());
   }
 
-  private void finishSample(boolean counts) {
-    lastDuration = now - sample.orElseThrow().start();
-    boolean isLong =
-        counts
-            && delay() > Math.max(maxLag / NOISE_DIVISOR, NOISE_FACTOR * (lastDuration - delay()));
-    long added = isExcluded ? delay() : Math.min(delay(), maxLag / 2);
-    isAlwaysSlow &= isLong && isExcluded;
-    long size = maxLag * (isExcluded ? penalty : 1);
-    level = isAlwaysSlow ? size : Math.min(leaked() + (isLong ? added : 0), size);
-    lastSampled = now;
-    sample = Optional.empty();
-    overtaken = OptionalLong.empty();
+  /**
+   * Whether a majority has been ahead of it for the maximum lag, or a few times that if the
+   * majority was slow too.
+   */
+  boolean isStalled() {
+    if (overtaken.isEmpty()) {
+      return false;
+    }
+    long majority = Math.min(maxLag, overtaken.getAsLong() - sample.orElseThrow().start());
+    return now - overtaken.getAsLong() > Math.max(maxLag, NOISE_FACTOR * majority);
   }
 
   /**
-   * Idle time does not acquit a replica that is in sync, because rare requests would all be slow.
+   * Whether it has caught up as far as it can while writes continue, and the rest takes less than
+   * the maximum lag (Ongaro 2014, section 4.2.1).
    */
-  private long leaked() {
-    long elapsed =
-        isExcluded ? now - lastSampled : Math.min(now - lastSampled, 2 * maxLag / NOISE_DIVISOR);
-    return Math.max(0, level - elapsed / LEAK_DIVISOR);
-  }
-
-  private long delay() {
-    return now - overtaken.orElse(now);
-  }
-
-  /** Whether a majority has been ahead of it for the maximum lag. */
-  boolean isStalled() {
-    return delay() > maxLag;
-  }
-
-  boolean isSlow() {
-    return isExcluded || level >= maxLag || isStalled();
-  }
-
-  /** Whether waiting for it to catch up would take less than the maximum lag. */
   boolean isClose() {
-    return lastDuration <= maxLag && sample.filter(it -> now - it.start() > maxLag).isEmpty();
-  }
-
-  void onExcluded() {
-    if (isSlow() && progress.match > 0) {
-      penalty = Math.min(Math.max(1, 2 * penalty), MAX_PENALTY);
-      isExcluded = true;
-      isAlwaysSlow = true;
-      level = maxLag * penalty;
-      lastSampled = now;
-    }
+    return lastDuration <= (isGaining ? maxLag / NOISE_DIVISOR : maxLag)
+        && sample.filter(it -> now - it.start() > maxLag).isEmpty();
   }
 }

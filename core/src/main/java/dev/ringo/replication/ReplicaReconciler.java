@@ -30,6 +30,12 @@ public final class ReplicaReconciler {
 
     boolean isUnreachable(ReplicaId replica);
 
+    /** Whether a replica's store is reachable, and neither slow nor stopping. */
+    boolean isResponsive(ReplicaId replica);
+
+    /** See {@link SlownessRule#typicalLatency}. */
+    long typicalLatency();
+
     /** Whether the node of a replica may only be restarting. */
     boolean mayComeBack(ReplicaId replica);
 

@@ -50,13 +50,17 @@ public final class Ring {
 
   private final Set<NodeId> demoted;
 
-  /** The ring without the demoted nodes; empty if none is, or all are. */
-  private final Optional<Ring> undemoted;
+  /** The ring of the nodes that own shards; empty if all do. */
+  private final Optional<Ring> owners;
 
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
   private final PreferenceList[] preferenceLists = new PreferenceList[ChunkId.SHARDS];
 
-  private Ring(Map<NodeId, NodeProfile> profiles, Set<NodeId> demoted, int tokensPerNode) {
+  private Ring(
+      Map<NodeId, NodeProfile> profiles,
+      Set<NodeId> demoted,
+      Set<NodeId> newcomers,
+      int tokensPerNode) {
     this.profiles = Map.copyOf(profiles);
     this.hosts = hostsOf(profiles, any -> true);
     this.hasZones = profiles.values().stream().anyMatch(node -> !node.zone().isEmpty());
@@ -68,10 +72,13 @@ public final class Ring {
             .map(rest -> of(rest, tokensPerNode));
     this.demoted = Set.copyOf(demoted);
     Map<NodeId, String> others = new HashMap<>(hosts);
-    this.undemoted =
-        others.keySet().removeAll(demoted) && !others.isEmpty()
-            ? Optional.of(of(others, tokensPerNode))
-            : Optional.empty();
+    for (Set<NodeId> spared : List.of(demoted, newcomers)) {
+      if (!spared.containsAll(others.keySet())) {
+        others.keySet().removeAll(spared);
+      }
+    }
+    this.owners =
+        Optional.of(others).filter(it -> it.size() < hosts.size()).map(it -> of(it, tokensPerNode));
     this.nodes = List.copyOf(hosts.keySet());
     this.tokens = RingTokens.of(nodes, tokensPerNode);
     this.shardOwners = nodes.isEmpty() ? new int[0] : assignShards();
@@ -91,19 +98,22 @@ public final class Ring {
 
   /** Like {@link #of}, for nodes with zones and capacities. */
   public static Ring ofProfiles(Map<NodeId, NodeProfile> profiles, int tokensPerNode) {
-    return ofProfiles(profiles, Set.of(), tokensPerNode);
+    return ofProfiles(profiles, Set.of(), Set.of(), tokensPerNode);
   }
 
   /**
-   * Creates a ring whose demoted nodes keep their replicas, but own no shards unless all nodes are
-   * demoted.
+   * Creates a ring whose demoted nodes and newcomers have replicas as usual, but own shards only if
+   * no better node is left.
    */
   public static Ring ofProfiles(
-      Map<NodeId, NodeProfile> profiles, Set<NodeId> demoted, int tokensPerNode) {
+      Map<NodeId, NodeProfile> profiles,
+      Set<NodeId> demoted,
+      Set<NodeId> newcomers,
+      int tokensPerNode) {
     if (tokensPerNode < 1) {
       throw new IllegalArgumentException("a node has at least 1 token, not " + tokensPerNode);
     }
-    return new Ring(profiles, demoted, tokensPerNode);
+    return new Ring(profiles, demoted, newcomers, tokensPerNode);
   }
 
   private static SortedMap<NodeId, String> hostsOf(
@@ -192,7 +202,7 @@ public final class Ring {
 
   /** Returns the node that owns a shard. The ring must not be empty. */
   public NodeId ownerOf(int shard) {
-    return undemoted.isPresent() ? undemoted.get().ownerOf(shard) : nodes.get(shardOwners[shard]);
+    return owners.isPresent() ? owners.get().ownerOf(shard) : nodes.get(shardOwners[shard]);
   }
 
   /** Returns the nodes that are slow or stopping, also those that have left the ring. */

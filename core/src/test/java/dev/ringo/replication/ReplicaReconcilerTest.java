@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +35,9 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   private final Set<ReplicaId> unreachable = new HashSet<>();
   private final Map<NodeId, Integer> latencies = new HashMap<>();
   private final Map<ReplicaId, Write> writes = new HashMap<>();
+  private final Map<ReplicaId, SlownessRule> rules = new HashMap<>();
+  private final Map<ReplicaId, Long> probeStarts = new HashMap<>();
+  private final Set<ReplicaId> stopping = new HashSet<>();
   private long now;
 
   /** The time between puts, of which one is in flight. */
@@ -96,6 +100,37 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Test
+  void storesThatTakeTurnsToPauseExcludeNobody() {
+    setLatency(300, A, B, C);
+    run(10_000);
+    Random random = new Random(1);
+    for (int i = 0; i < 100; i++) {
+      List.of(A, B, C).forEach(it -> setLatency(random.nextInt(100, 300), it));
+      setLatency(1_800, List.of(A, B, C).get(i % 3));
+      run(2_000);
+    }
+    assertThat(ownership.state().version()).isOne();
+  }
+
+  @Test
+  void aStoppingReplicaIsExcludedWithoutATick() {
+    stopping.add(C);
+    reconciler.advance();
+    assertThat(ownership.isChanging()).as("an idle chunk changes").isFalse();
+    match(append(), A, B);
+    reconciler.advance();
+    decide();
+    assertThat(ownership.uncommittedBytes()).isZero();
+  }
+
+  @Test
+  void stoppingReplicasLeaveAMajority() {
+    stopping.addAll(List.of(A, B, C));
+    run(1_000);
+    assertThat(ownership.state().inSync()).hasSize(2);
+  }
+
+  @Test
   void slowAndUnreachableReplicasLeaveAMajority() {
     setLatency(NEVER, B, C);
     unreachable.addAll(List.of(B, C));
@@ -108,7 +143,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Test
   void aSlowReplicaReturnsWhenAnotherFails() {
     setLatency(200, C);
-    run(5_000);
+    run(5_000 + TICK);
     assertInSync(A, B);
 
     fail(B);
@@ -310,8 +345,40 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
       if (now % TICK == 0) {
         reconciler.tick();
       }
+      members.forEach(this::probe);
     }
     return longest;
+  }
+
+  /** Judges a disk once a second. A probe that hangs counts with its age. */
+  private void probe(ReplicaId replica) {
+    int latency = latencies.getOrDefault(replica.node(), FAST);
+    if (latency != NEVER) {
+      probeStarts.put(replica, now);
+    }
+    if (now % 1_000 == 0) {
+      ruleOf(replica)
+          .observe(
+              latency == NEVER ? now - probeStarts.getOrDefault(replica, 0L) : latency,
+              members.stream()
+                  .filter(it -> !it.equals(replica))
+                  .map(it -> ruleOf(it).averageLatency())
+                  .toList());
+    }
+  }
+
+  private SlownessRule ruleOf(ReplicaId replica) {
+    return rules.computeIfAbsent(replica, any -> new SlownessRule(MAX_LAG / 10));
+  }
+
+  @Override
+  public boolean isResponsive(ReplicaId replica) {
+    return !isUnreachable(replica) && !ruleOf(replica).isSlow() && !stopping.contains(replica);
+  }
+
+  @Override
+  public long typicalLatency() {
+    return ruleOf(A).typicalLatency();
   }
 
   private void write(Progress replica) {

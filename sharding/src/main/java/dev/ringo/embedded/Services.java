@@ -41,6 +41,7 @@ import dev.ringo.metadata.view.Connectivity;
 import dev.ringo.metadata.view.DiskMonitor;
 import dev.ringo.metadata.view.LeaveRequests;
 import dev.ringo.metadata.view.NodeRpc;
+import dev.ringo.metadata.view.SlownessMonitor;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.monitoring.HealthHost;
@@ -114,7 +115,10 @@ public final class Services implements Extension {
     lookups = new LookupServer(member, local.erased(), local.keyIndex(), local::ofDomain);
     Optional<ActorRef<ReplicaHost.Command>> host = startStore(ringo);
     meter = LoadMeter.start(system);
-    owners = new Owners(member, local, meter.totals());
+    disks = new DiskMonitor(system, member.view(), member.announcements());
+    SlownessMonitor slowness =
+        new SlownessMonitor(system, member.view(), member.rpc(), member.log(), disks::latencyNanos);
+    owners = new Owners(member, local, meter.totals(), slowness::typicalNanos);
 
     requests = new RequestSender(member, owners, meter);
     KnownChunks chunks = new KnownChunks(catalog::find, catalog::policy, local.erased()::isErased);
@@ -157,7 +161,7 @@ public final class Services implements Extension {
 
     reconciler = host.map(any -> startReconciler());
     host.ifPresent(it -> startMaintenance(it, status));
-    disks = new DiskMonitor(system, member.view(), member.announcements());
+
     if (member.view().ownNode().isPresent()) {
       handOver.install();
       LeaveRequests.start(system, handOver::leave);

@@ -3,6 +3,7 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -10,6 +11,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.BlobRef;
+import dev.ringo.metadata.view.Announcements;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.replica.blob.BlobNodes;
@@ -45,6 +47,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   private record Located(ReplicaNodes replicas) implements Command {}
 
   private record Pulled(BlobHost.Pulled pulled) implements Command {}
+
+  private record OwnersMoved(int shard) implements Command {}
 
   private enum Tick implements Command {
     INSTANCE
@@ -120,6 +124,14 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     number = task.number();
     onLocated = context.messageAdapter(ReplicaNodes.class, Located::new);
     onPulled = context.messageAdapter(BlobHost.Pulled.class, Pulled::new);
+    context
+        .getSystem()
+        .eventStream()
+        .tell(
+            new EventStream.Subscribe<>(
+                Announcements.ShardMoved.class,
+                context.messageAdapter(
+                    Announcements.ShardMoved.class, it -> new OwnersMoved(it.shard()))));
     timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ZERO, TICK);
   }
 
@@ -148,6 +160,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     return newReceiveBuilder()
         .onMessage(Located.class, this::onLocated)
         .onMessage(Pulled.class, this::onPulled)
+        .onMessage(OwnersMoved.class, this::onOwnersMoved)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onSignal(PostStop.class, signal -> onStopped())
         .build();
@@ -171,6 +184,13 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     scheduleRetry(nodes.isEmpty() ? OWNER_RETRY_INTERVAL : NODE_RETRY_INTERVAL);
     owners.accept(new GetReplicaNodes(number, chunk(), onLocated));
     nodes.stream().filter(node -> !completeNodes.contains(node)).forEach(this::ask);
+  }
+
+  private Behavior<Command> onOwnersMoved(OwnersMoved moved) {
+    if (nodes.isEmpty() && moved.shard() == chunk().shard()) {
+      ask();
+    }
+    return this;
   }
 
   private void scheduleRetry(Duration delay) {

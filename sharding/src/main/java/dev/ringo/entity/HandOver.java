@@ -6,8 +6,11 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.ringo.cluster.Members;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.BackgroundTask;
@@ -30,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * Decommissions a node: it announces that it is leaving, serves until other nodes have its
  * replicas, and only then leaves the cluster. A requested {@link #leave} stops the node only when
  * that is complete, and is abandoned if it stalls. Any other shutdown cannot be refused, so its
- * hand-over has a timeout.
+ * hand-over has a timeout. A node that will return keeps its replicas, and hands over only
+ * leadership and ownership.
  */
 public final class HandOver {
 
@@ -45,6 +49,13 @@ public final class HandOver {
   private static final Duration WATCHER_GRACE = Duration.ofSeconds(4);
 
   private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The time in which the coordinator moves another shard, if one is left. */
+  private static final Duration SHARD_MOVE_INTERVAL = Duration.ofMillis(500);
+
+  /** A node that will return stops after this time without progress. */
+  private static final Duration STEP_DOWN_PATIENCE = Duration.ofSeconds(3);
+
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
@@ -171,14 +182,53 @@ public final class HandOver {
     boolean willRejoin =
         !isReason(CoordinatedShutdown.clusterLeavingReason())
             && !member.config().getBoolean("ringo.leave.hand-over-on-shutdown");
-    if (isDowned
-        || willRejoin
-        || !Cluster.get(member.system()).selfMember().status().equals(MemberStatus.up())) {
+    if (isDowned || !Cluster.get(member.system()).selfMember().status().equals(MemberStatus.up())) {
       return CompletableFuture.completedFuture(Done.done());
     }
-    member.announcements().leave();
+    if (!willRejoin) {
+      member.announcements().leave();
+    }
     return CompletableFuture.supplyAsync(
-        this::handOver, work -> BackgroundTask.start("ringo-hand-over", work));
+        willRejoin ? this::stepDown : this::handOver,
+        work -> BackgroundTask.start("ringo-hand-over", work));
+  }
+
+  /** Has the metadata log demote this store, and waits until it neither leads nor owns. */
+  private Done stepDown() {
+    MetadataLog log = member.log();
+    long uid = Members.uidOf(Cluster.get(member.system()).selfMember());
+    if (!hasSuccessor()
+        || log.status().isEmpty()
+        || log.propose(new ClusterRecord.BeginShutdown(uid), STEP_DOWN_PATIENCE)
+                .toCompletableFuture()
+                .join()
+            != ProposalOutcome.APPLIED) {
+      return Done.done();
+    }
+    for (long started = System.nanoTime();
+        hasSuccessor();
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
+      long now = System.nanoTime();
+      long idle = Math.min(now - started, now - member.announcements().shardLeftNanos());
+      boolean isNeeded =
+          !local.owned().chunks().isEmpty()
+              || log.status()
+                  .filter(it -> it.voters().voters().size() > 1)
+                  .flatMap(it -> view.image().find(it.leader()))
+                  .filter(it -> it.location().uid() == uid)
+                  .isPresent();
+      if (idle > (isNeeded ? STEP_DOWN_PATIENCE : SHARD_MOVE_INTERVAL).toNanos()
+          || now - started > timeout.toNanos() / 2) {
+        break;
+      }
+    }
+    return Done.done();
+  }
+
+  private boolean hasSuccessor() {
+    return view.membership().ring().nodes().stream()
+        .anyMatch(
+            it -> view.membership().isResponsive(it) && !view.ownNode().equals(Optional.of(it)));
   }
 
   private boolean isReason(CoordinatedShutdown.Reason reason) {

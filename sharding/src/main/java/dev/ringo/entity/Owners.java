@@ -22,12 +22,13 @@ import dev.ringo.replica.read.OwnerMessage.ForChunk;
 import dev.ringo.replica.read.OwnerMessage.Request;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /**
  * Entry point to the sharded owners of the cluster. A node that stores replicas also runs owners;
@@ -42,10 +43,14 @@ public final class Owners {
   private final DataTransport transport;
   private final ActorRef<OwnerMessage> region;
 
-  public Owners(MemberServices member, LocalReplicaInventory local, LoadTotals totals) {
+  public Owners(
+      MemberServices member,
+      LocalReplicaInventory local,
+      LoadTotals totals,
+      LongSupplier typicalLatency) {
     view = member.view();
     rpc = member.rpc();
-    OwnerServices services = new OwnerServices(member, local, totals, this::route);
+    OwnerServices services = new OwnerServices(member, local, totals, typicalLatency, this::route);
     OwnerSettings settings = OwnerSettings.from(member.config());
     NodeLimits limits = NodeLimits.of(member, local, settings);
     Entity<OwnerMessage, OwnerMessage> entity =
@@ -66,7 +71,8 @@ public final class Owners {
                     view,
                     member.connectivity(),
                     Cluster.get(member.system()).selfMember().address(),
-                    OwnerSettings.MAX_CONCURRENT_REBALANCES));
+                    OwnerSettings.MAX_CONCURRENT_REBALANCES,
+                    member.announcements()::publish));
     region = ClusterSharding.get(member.system()).init(entity);
     transport = member.transport();
     CoordinatedShutdown.get(member.system())
@@ -91,15 +97,18 @@ public final class Owners {
 
   /**
    * Sends a request to the owner of its chunk: directly to the node where the owner should be, if
-   * there is a connection. The region of any node forwards it to the right one.
+   * that is reachable. The region of any node forwards it to the right one.
    */
   public void tell(Request request) {
     if (view.membership().stores().isEmpty() && view.self().isPresent()) {
       // Until this node has joined, the region would keep logging warnings. The sender retries.
       return;
     }
-    if (!(request instanceof DataMessage) || !tellDirectly(request)) {
-      region.tell(request);
+    Optional<ActorRef<OwnerMessage>> expected = expectedRegion(request.chunk());
+    if (expected.isEmpty()
+        || !(request instanceof DataMessage)
+        || !transport.tellDirectly(expected.get(), request)) {
+      expected.orElse(region).tell(request);
     }
   }
 
@@ -108,12 +117,14 @@ public final class Owners {
     region.tell(message);
   }
 
-  private boolean tellDirectly(Request request) {
-    Ring ring = view.membership().ring();
-    return !ring.isEmpty()
-        && rpc.<OwnerMessage>actorOn(ring.ownerOf(request.chunk().shard()), REGION)
-            .filter(owners -> transport.tellDirectly(owners, request))
-            .isPresent();
+  /** That region needs no coordinator, which may be moving, to find its own shards. */
+  private Optional<ActorRef<OwnerMessage>> expectedRegion(ChunkId chunk) {
+    Membership membership = view.membership();
+    return Optional.of(membership.ring())
+        .filter(ring -> !ring.isEmpty())
+        .map(ring -> ring.ownerOf(chunk.shard()))
+        .filter(membership.reachable()::contains)
+        .flatMap(node -> rpc.actorOn(node, REGION));
   }
 
   /** The mapping of chunk ids to entities, and of their top bits to shards, without envelopes. */

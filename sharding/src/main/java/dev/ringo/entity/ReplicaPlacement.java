@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /**
  * The cluster as the {@link ReplicaReconciler} of a chunk sees it. Limits how many chunks of the
@@ -38,6 +39,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final Ownership ownership;
   private final ChunkInfo info;
   private final ClusterView view;
+  private final LongSupplier typicalLatency;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
   private final ChunkId id;
@@ -60,6 +62,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.ownership = chunk.ownership();
     this.info = chunk.info();
     this.view = chunk.view();
+    this.typicalLatency = chunk.services().typicalLatency();
     this.connectivity = chunk.member().connectivity();
     this.settings = chunk.settings().reconciliation();
     this.id = chunk.id();
@@ -160,6 +163,16 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return !replica.isIn(stores())
         || !view.membership().reachable().contains(replica.node())
         || isDead(replica);
+  }
+
+  @Override
+  public boolean isResponsive(ReplicaId replica) {
+    return view.membership().isResponsive(replica.node());
+  }
+
+  @Override
+  public long typicalLatency() {
+    return typicalLatency.getAsLong();
   }
 
   @Override

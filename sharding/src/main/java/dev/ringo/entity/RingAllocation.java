@@ -5,6 +5,7 @@ import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import dev.ringo.cluster.Membership;
+import dev.ringo.metadata.view.Announcements;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.Connectivity;
 import dev.ringo.ring.NodeId;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import scala.collection.immutable.IndexedSeq;
@@ -47,6 +49,10 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   private final Connectivity connectivity;
   private final Address self;
   private final int maxConcurrentMoves;
+  private final Consumer<Announcements.ShardMoved> onMoved;
+
+  /** The last known region of each shard. */
+  private final Map<String, ActorRef> homes = new HashMap<>();
 
   /** The shards that are between two regions, and the time when they left the old one. */
   private final Map<String, Long> moving = new HashMap<>();
@@ -59,7 +65,12 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   private Optional<Layout> balanced = Optional.empty();
 
   RingAllocation(
-      ClusterView view, Connectivity connectivity, Address self, int maxConcurrentMoves) {
+      ClusterView view,
+      Connectivity connectivity,
+      Address self,
+      int maxConcurrentMoves,
+      Consumer<Announcements.ShardMoved> onMoved) {
+    this.onMoved = onMoved;
     this.view = view;
     this.connectivity = connectivity;
     this.self = self;
@@ -69,6 +80,11 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   @Override
   public Future<ActorRef> allocateShard(
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
+    Optional.ofNullable(homes.remove(shardId))
+        .ifPresent(
+            old ->
+                onMoved.accept(
+                    new Announcements.ShardMoved(Integer.parseInt(shardId), addressOf(old))));
     return Future.successful(
         targetRegion(shardId, view.membership(), byAddress(current.keySet()))
             .orElseGet(() -> leastLoaded(current)));
@@ -108,6 +124,9 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     if (balanced.filter(layout::equals).isPresent()) {
       return Future.successful(Set.of());
     }
+    current.forEach(
+        (region, shards) ->
+            CollectionConverters.asJava(shards).forEach(shard -> homes.put(shard, region)));
     forgetMoved(current);
     Set<String> inFlight = new HashSet<>(inProgress);
     inFlight.addAll(moving.keySet());
@@ -117,10 +136,11 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     }
     Set<ActorRef> staying = new HashSet<>();
     membership.ring().hosts().keySet().stream()
+        .filter(membership::isResponsive)
         .map(node -> regions.get(membership.addresses().get(node).address()))
         .filter(Objects::nonNull)
         .forEach(staying::add);
-    // Shards of leaving nodes move immediately. Others wait for them, and for new nodes to settle.
+    // Shards of leaving and demoted nodes move at once. Others wait for new nodes to settle.
     boolean isDraining =
         current.entrySet().stream()
             .anyMatch(entry -> !staying.contains(entry.getKey()) && !entry.getValue().isEmpty());

@@ -198,9 +198,17 @@ public abstract class Batcher<T, P extends PendingRequest<T>> {
     if (!batch.isEmpty() && batch.stream().allMatch(PendingRequest::isDone)) {
       batch = List.of();
     } else if (!batch.isEmpty() && now - sentNanos > replyTimeout(attemptTimeout).toNanos()) {
-      onNoReply(batch);
-      sentNanos = now;
-      send(request, batch);
+      resend(now);
     }
+  }
+
+  final void resend(long now) {
+    onNoReply(batch);
+    sentNanos = now;
+    send(request, batch);
+  }
+
+  final void endBackoff(long now) {
+    pausedUntilNanos = now;
   }
 }

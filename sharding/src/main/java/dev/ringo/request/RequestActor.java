@@ -3,6 +3,7 @@ package dev.ringo.request;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -16,6 +17,7 @@ import dev.ringo.entity.Owners;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.view.Announcements;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
@@ -85,6 +87,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   /** A member was removed from the cluster; requests that were sent to it are lost. */
   private record MemberLost(MemberRemoved event) implements Command {}
 
+  private record OwnersMoved(int shard) implements Command {}
+
   private enum Tick implements Command {
     INSTANCE
   }
@@ -117,6 +121,10 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private final Set<Batcher<?, ?>> touched = new LinkedHashSet<>();
 
   private final Map<Long, SingleRequest<?>> singles = new HashMap<>();
+
+  /** The shards of the requests that were sent to owners. */
+  private final Map<Long, Integer> shards = new HashMap<>();
+
   private List<Runnable> completions = new ArrayList<>();
   private long lastRequest;
 
@@ -147,6 +155,14 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
         .tell(
             Subscribe.create(
                 context.messageAdapter(MemberRemoved.class, MemberLost::new), MemberRemoved.class));
+    context
+        .getSystem()
+        .eventStream()
+        .tell(
+            new EventStream.Subscribe<>(
+                Announcements.ShardMoved.class,
+                context.messageAdapter(
+                    Announcements.ShardMoved.class, it -> new OwnersMoved(it.shard()))));
   }
 
   static Behavior<Command> create(
@@ -166,6 +182,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
         .onMessageEquals(Send.INSTANCE, this::onSend)
         .onMessage(ReplyReceived.class, this::onReply)
         .onMessage(Ask.class, this::onAsk)
+        .onMessage(OwnersMoved.class, this::onOwnersMoved)
         .onMessage(MemberLost.class, this::onMemberLost)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .build();
@@ -173,6 +190,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   @Override
   public void toOwner(Request request) {
+    shards.put(request.request(), request.chunk().shard());
     owners.tell(request);
   }
 
@@ -337,6 +355,20 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     return this;
   }
 
+  /** Resends what the handover may have lost, and what the old owners have refused. */
+  private Behavior<Command> onOwnersMoved(OwnersMoved moved) {
+    long now = System.nanoTime();
+    for (long request :
+        shards.keySet().stream().filter(it -> shards.get(it) == moved.shard()).toList()) {
+      Optional.ofNullable(singles.get(request)).ifPresent(it -> it.send(request, this, now));
+      Optional.ofNullable(batchersByRequest.get(request))
+          .filter(it -> it.isWaiting() && it.request() == request)
+          .ifPresent(it -> it.resend(now));
+    }
+    batchers.values().forEach(it -> it.endBackoff(now));
+    return onTick();
+  }
+
   private Behavior<Command> onTick() {
     // An exception may have left requests in the inbox.
     send();
@@ -360,6 +392,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     singles
         .entrySet()
         .removeIf(entry -> expireOrResend(entry.getKey(), entry.getValue(), now, attemptTimeout));
+    shards.keySet().removeIf(it -> !singles.containsKey(it) && !batchersByRequest.containsKey(it));
     runCompletions();
     if (batchers.isEmpty() && singles.isEmpty()) {
       timers.cancel(Tick.INSTANCE);

@@ -164,7 +164,8 @@ abstract class OwnerWithFakeReplicas {
     OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
     local = new LocalReplicaInventory(member, new NodeMemory());
-    OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOtherOwners::add);
+    OwnerServices services =
+        new OwnerServices(member, local, new LoadTotals(), () -> 0, toOtherOwners::add);
     owner =
         kit.spawn(
             ChunkOwner.create(

@@ -9,10 +9,12 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.Services;
+import dev.ringo.metadata.view.Announcements;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +48,14 @@ final class RingAllocationTest {
   private final ActorSystem<Void> here = cluster.system(0);
   private final ActorSystem<Void> there = cluster.system(1);
   private final ClusterView view = Services.of(here).member().view();
+  private final List<Announcements.ShardMoved> announced = new ArrayList<>();
   private final RingAllocation allocation =
       new RingAllocation(
           view,
           Services.of(here).member().connectivity(),
           Cluster.get(here).selfMember().address(),
-          MAX_MOVES);
+          MAX_MOVES,
+          announced::add);
   private final ActorRef regionHere = regionAt(Cluster.get(here).selfMember().address() + "");
   private final ActorRef regionThere = regionAt(Cluster.get(there).selfMember().address() + "");
 
@@ -113,6 +117,18 @@ final class RingAllocationTest {
     moved.put(regionHere, seq(SHARDS.stream().filter(shard -> !moves.contains(shard)).toList()));
     moved.put(regionThere, seq(List.copyOf(moves)));
     assertThat(firstMovesFrom(moved)).hasSize(MAX_MOVES).doesNotContainAnyElementsOf(moves);
+  }
+
+  @Test
+  void onlyAShardThatHadARegionIsAnnounced() throws Exception {
+    await(allocation.allocateShard(regionHere, "1", allHere()));
+    String shard = firstMovesFrom(allHere()).iterator().next();
+    assertThat(announced).isEmpty();
+    await(allocation.allocateShard(regionHere, shard, allHere()));
+    assertThat(announced)
+        .containsExactly(
+            new Announcements.ShardMoved(
+                Integer.parseInt(shard), Cluster.get(here).selfMember().address()));
   }
 
   /** Runs last, because it changes the ring. */

@@ -21,6 +21,11 @@ final class Leadership {
   /** The number of proposing processes that a term remembers. Beyond it, the leader resigns. */
   private static final int MAX_PROPOSERS = 100_000;
 
+  /** No entry is appended during a handover, so a term spends only so many heartbeats on them. */
+  private static final int MAX_HANDOVER_HEARTBEATS = 10;
+
+  private record Read(String address, long round) {}
+
   private final RaftVoter raft;
   private final CommittedLog log;
   private final Peers peers;
@@ -33,6 +38,14 @@ final class Leadership {
   /** The fetches that found nothing new, by address. The next commit answers them. */
   private final Map<String, LogMessage.Fetch> waiting = new LinkedHashMap<>();
 
+  private final Map<RequestId, Read> reads = new LinkedHashMap<>();
+
+  /** The last round that each voter has confirmed. */
+  private final Map<VoterId, Long> confirmed = new LinkedHashMap<>();
+
+  private long round;
+  private boolean isHandingOver;
+  private int handoverHeartbeats;
   private QuorumStatus status;
 
   Leadership(RaftVoter raft, CommittedLog log, Peers peers, BiConsumer<String, LogMessage> outbox) {
@@ -97,17 +110,46 @@ final class Leadership {
   void propose(MetadataEntry entry) {
     RequestId request = entry.request();
     if (entry.term() == term
+        && !isHandingOver
         && request.sequence() > appended.getOrDefault(request.process(), 0L)
         && raft.append(MetadataEntry.CODEC.encode(entry))) {
       appended.put(request.process(), request.sequence());
     }
   }
 
+  /**
+   * Replies once a majority has confirmed the term after this call (Ongaro 2014, section 6.4).
+   * Raft's own heartbeats would wait for the disks.
+   */
   void readIndex(String address, RequestId request) {
-    raft.whenConfirmed(
-        () ->
+    round++;
+    Peers.putBounded(reads, request, reads.getOrDefault(request, new Read(address, round)));
+    for (VoterId voter : raft.effectiveVoters()) {
+      peers
+          .addressOf(voter, log.current().cluster())
+          .ifPresent(to -> outbox.accept(to, new LogMessage.ConfirmTerm(voter, term, round)));
+    }
+  }
+
+  void onConfirmed(LogMessage.ConfirmTerm reply) {
+    if (reply.term() != term || !isCurrent()) {
+      return;
+    }
+    confirmed.merge(reply.voter(), reply.round(), Math::max);
+    long[] rounds =
+        raft.effectiveVoters().stream()
+            .mapToLong(it -> confirmed.getOrDefault(it, 0L))
+            .sorted()
+            .toArray();
+    long byMajority = rounds[(rounds.length - 1) / 2];
+    reads.forEach(
+        (request, read) -> {
+          if (read.round() <= byMajority) {
             outbox.accept(
-                address, new LogMessage.ReadIndexReply(request, log.current().position())));
+                read.address(), new LogMessage.ReadIndexReply(request, log.current().position()));
+          }
+        });
+    reads.values().removeIf(read -> read.round() <= byMajority);
   }
 
   /**
@@ -123,15 +165,23 @@ final class Leadership {
     } else if (!status.equals(before)) {
       waiting.keySet().forEach(address -> outbox.accept(address, heartbeat()));
     }
-    return !status.equals(before) || !status.voters().learners().isEmpty();
+    return !status.equals(before) || !status.voters().learners().isEmpty() || isHandingOver;
   }
 
   /** Takes the next step of the {@link VoterPlan}. */
-  void reconfigure(Duration replaceAfter) {
+  void reconfigure(Duration replaceAfter, boolean isHeartbeatDue) {
+    handoverHeartbeats += isHandingOver && isHeartbeatDue ? 1 : 0;
     if (raft.isChangingVoters()) {
       return;
     }
     VoterPlan plan = plan(replaceAfter);
+    List<VoterId> fitter = plan.fitterThanLeader();
+    isHandingOver = !fitter.isEmpty() && handoverHeartbeats < MAX_HANDOVER_HEARTBEATS;
+    if (isHandingOver) {
+      // Any earlier, MicroRaft would wait for its next heartbeat.
+      fitter.stream().filter(raft::canTakeOver).findFirst().ifPresent(raft::transferLeadership);
+      return;
+    }
     plan.next(raft::isCaughtUp)
         .ifPresent(
             change -> {

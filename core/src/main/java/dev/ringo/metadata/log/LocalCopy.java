@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * A member's durable copy of the committed log, which it fetches like an observer in Kafka's KRaft
  * (KIP-595). Voters have one too, because Raft's own state does not tell what is committed. The
- * first frame is a snapshot, and the others are fetched entries.
+ * first frame is a snapshot, and the others are fetched entries. Entries are applied while they are
+ * being saved: a majority of the voters has them already.
  */
 final class LocalCopy {
 
@@ -51,6 +52,10 @@ final class LocalCopy {
     byte[] frame = CODEC.encode(new Appended(entries));
     storage.append(frame);
     entryBytes += frame.length;
+  }
+
+  void sync() {
+    storage.sync();
   }
 
   LogMessage.Fetch nextFetch() {
@@ -107,6 +112,8 @@ final class LocalCopy {
 
   void install(MetadataSnapshot snapshot) {
     save(snapshot);
+    // It may begin another incarnation, which the vote is about to follow.
+    storage.sync();
     log.reset(snapshot);
     downloaded.clear();
   }

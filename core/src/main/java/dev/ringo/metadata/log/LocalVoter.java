@@ -20,8 +20,11 @@ import java.util.function.BiConsumer;
  */
 final class LocalVoter {
 
-  /** Keeps the voters from all starting an election at once when they see the leader exit. */
-  private static final int MAX_ELECTION_DELAY_MILLIS = 200;
+  /**
+   * The voters that see the leader exit campaign in turn, this far apart, so that they do not split
+   * the vote.
+   */
+  private static final int ELECTION_TURN_MILLIS = 60;
 
   /**
    * A second attempt follows, because the others refuse a pre-vote until they suspect the leader
@@ -30,7 +33,7 @@ final class LocalVoter {
   private record Suspicion(int term, long dueMillis, boolean isFirst) {
     Optional<Suspicion> next() {
       return isFirst
-          ? Optional.of(new Suspicion(term, dueMillis + 2L * MAX_ELECTION_DELAY_MILLIS, false))
+          ? Optional.of(new Suspicion(term, dueMillis + 5L * ELECTION_TURN_MILLIS, false))
           : Optional.empty();
     }
   }
@@ -136,6 +139,14 @@ final class LocalVoter {
     }
   }
 
+  /** Needs no disk: the term in memory is at least that of every vote that was sent. */
+  void confirmTerm(String leader, LogMessage.ConfirmTerm request) {
+    if (request.voter().equals(state.id())
+        && raft.filter(it -> it.term() == request.term()).isPresent()) {
+      outbox.accept(leader, new LogMessage.TermConfirmed(request));
+    }
+  }
+
   /** Ignores a deposed leader, which may not know that a later one has added this voter. */
   void onRemoved(VoterId voter, int term) {
     if (voter.equals(state.id()) && term >= state.lastTerm()) {
@@ -160,9 +171,14 @@ final class LocalVoter {
                     Optional.of(
                         new Suspicion(
                             it.term(),
-                            host.nowMillis()
-                                + Math.floorMod(host.random(), MAX_ELECTION_DELAY_MILLIS),
+                            host.nowMillis() + turnIn(it) * ELECTION_TURN_MILLIS,
                             true)));
+  }
+
+  private long turnIn(RaftVoter running) {
+    return running.effectiveVoters().stream()
+        .filter(it -> it.value() < state.id().value() && !running.leader().equals(Optional.of(it)))
+        .count();
   }
 
   long nextDueMillis() {
@@ -173,10 +189,7 @@ final class LocalVoter {
         .orElse(Long.MAX_VALUE);
   }
 
-  /**
-   * Runs Raft's timers and a leader's duties. Afterwards the state is saved, and the outbox may be
-   * sent.
-   */
+  /** Runs Raft's timers and a leader's duties. Afterwards the outbox may be sent. */
   void advance(LocalCopy copy, boolean isHeartbeatDue) {
     if (raft.isEmpty()) {
       return;
@@ -195,7 +208,7 @@ final class LocalVoter {
     }
     boolean mayReconfigure = flush(running, copy) || isHeartbeatDue;
     if (mayReconfigure && leadership.isPresent()) {
-      leadership.get().reconfigure(settings.replaceAfter());
+      leadership.get().reconfigure(settings.replaceAfter(), isHeartbeatDue);
       flush(running, copy);
     }
     if (running.isRemoved() || hasDivergedFrom(copy)) {

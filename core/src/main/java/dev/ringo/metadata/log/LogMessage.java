@@ -265,4 +265,26 @@ sealed interface LogMessage {
           .formatted(from.address());
     }
   }
+
+  /** Asks a voter whether it is still in the leader's term, for the reads up to a round. */
+  @CodecTag(18)
+  record ConfirmTerm(VoterId voter, int term, long round) implements LogMessage {
+    @Override
+    public boolean needsKnownHistory(boolean hasLeader) {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.voter().confirmTerm(from.address(), this);
+    }
+  }
+
+  @CodecTag(19)
+  record TermConfirmed(ConfirmTerm request) implements LogMessage {
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.leadership().ifPresent(leader -> leader.onConfirmed(request));
+    }
+  }
 }

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  * docs/decisions/0053-metadata-log.md}.
  *
  * <p>Deterministic, and not thread-safe. Requests are only queued, so call {@link #advance} after
- * them, and by {@link #nextDueMillis}. Timeouts are checked once a second. Storage errors are
- * thrown as {@link java.io.UncheckedIOException}; the replica is then closed, and a new one
- * continues as after a crash.
+ * them, after a pending write, and by {@link #nextDueMillis}. Timeouts are checked once a second.
+ * Storage errors are thrown as {@link java.io.UncheckedIOException}; the replica is then closed,
+ * and a new one continues as after a crash.
  */
 public final class MetadataReplica {
 
@@ -123,8 +123,7 @@ public final class MetadataReplica {
   }
 
   /**
-   * Returns the newest committed state that this member has saved. It may be stale: see {@link
-   * #sync}.
+   * Returns the newest committed state that this member has. It may be stale: see {@link #sync}.
    */
   public MetadataSnapshot current() {
     return copy.current();
@@ -619,6 +618,10 @@ public final class MetadataReplica {
 
   void onEntries(Sender from, LogMessage.Entries entries) {
     List<CommittedLog.Applied> applied = copy.append(entries);
+    if (lastVoters.size() <= 1) {
+      // The copies are all the redundancy that an only voter has.
+      copy.sync();
+    }
     if (!applied.isEmpty()) {
       applied.forEach(requests::onApplied);
       applied.forEach(it -> it.effective().forEach(record -> host.onApplied(it.offset(), record)));

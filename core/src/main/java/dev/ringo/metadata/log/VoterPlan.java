@@ -3,6 +3,7 @@ package dev.ringo.metadata.log;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.metadata.image.StoreRegistration.State;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.raft.VoterChange;
 import dev.ringo.metadata.raft.VoterSet;
@@ -74,6 +75,22 @@ record VoterPlan(
         .filter(running::contains)
         .max(Comparator.comparing(this::isEligible))
         .orElseThrow();
+  }
+
+  /** Returns the running voters that should lead instead of a slow or stopping leader. */
+  List<VoterId> fitterThanLeader() {
+    return current.voters().stream()
+        .filter(running::contains)
+        .filter(
+            it ->
+                isIn(State.STOPPING, leader)
+                    ? isIn(State.JOINED, it) || isIn(State.SLOW, it)
+                    : isIn(State.SLOW, leader) && isIn(State.JOINED, it))
+        .toList();
+  }
+
+  private boolean isIn(State state, VoterId voter) {
+    return image.find(voter).filter(it -> it.state() == state).isPresent();
   }
 
   private boolean isEligible(VoterId voter) {

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.metadata.image.VoterId;
 import io.microraft.Ordered;
-import io.microraft.QueryPolicy;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
@@ -20,7 +19,9 @@ import io.microraft.statemachine.StateMachine;
 import io.microraft.transport.Transport;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -45,7 +46,7 @@ public final class RaftVoter {
 
   private static final int MAX_ENTRIES_PER_MESSAGE = 8;
   private static final int MAX_UNCOMMITTED_ENTRIES = 1024;
-  private static final Object READ = new Object();
+  private static final int MAX_HELD_MESSAGES = 1024;
 
   /** The replicated state. Its methods must be deterministic, and must not call the voter. */
   public interface Machine {
@@ -62,11 +63,15 @@ public final class RaftVoter {
 
   public record Outgoing(VoterId to, byte[] packet) {}
 
+  /** A message that waits until a number of writes is durable. */
+  private record Held(Outgoing message, long writes) {}
+
   private final VoterState state;
   private final RaftScheduler scheduler;
   private final RaftNode node;
   private final FirstCommitGate gate = new FirstCommitGate();
   private final List<Outgoing> outbox = new ArrayList<>();
+  private final Deque<Held> held = new ArrayDeque<>();
   private final Random random;
   private final int termAtStart;
   private int flushedTerm;
@@ -151,7 +156,11 @@ public final class RaftVoter {
         new RaftPackets.RequestVote(0, 0, true).toRaft(message.getSender(), message.getTerm()));
   }
 
-  /** Runs the timers that are due, saves the state, and returns the messages to send. */
+  /**
+   * Runs the timers that are due, starts to save the state, and returns the messages whose state is
+   * durable. Call it again when a write has finished. To the other voters, a slow disk thus looks
+   * like a slow network.
+   */
   public List<Outgoing> flush() {
     scheduler.runDue();
     if (isApplying) {
@@ -167,10 +176,20 @@ public final class RaftVoter {
     }
     flushedTerm = term();
     state.save();
-    // A learner that was added twice applies its earlier removal, and must not be promoted.
-    List<Outgoing> messages = isRemoved() ? List.of() : List.copyOf(outbox);
+    if (Math.min(voters().voters().size(), effectiveVoters().size()) == 1) {
+      // An only voter commits without a message.
+      state.sync();
+    }
+    outbox.stream()
+        .limit(MAX_HELD_MESSAGES - held.size())
+        .forEach(it -> held.add(new Held(it, state.writes())));
     outbox.clear();
-    return messages;
+    List<Outgoing> messages = new ArrayList<>();
+    while (!held.isEmpty() && held.getFirst().writes() <= state.durableWrites()) {
+      messages.add(held.removeFirst().message());
+    }
+    // A learner that was added twice applies its earlier removal, and must not be promoted.
+    return isRemoved() ? List.of() : messages;
   }
 
   /** Returns the time by which {@link #flush} has to be called. */
@@ -183,15 +202,9 @@ public final class RaftVoter {
     return isAccepted(node.replicate(entry));
   }
 
-  /**
-   * Runs an action once a quorum has confirmed that the machine has all committed entries, or
-   * never.
-   */
-  public void whenConfirmed(Runnable action) {
-    node.query(READ, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
-        .minimalCompletionStage()
-        .thenRun(action);
-    scheduler.runDue();
+  /** Returns the voters of the last configuration in the log, which may be uncommitted. */
+  public List<VoterId> effectiveVoters() {
+    return VoterEndpoint.idsOf(node.getEffectiveMembers().getVotingMembers());
   }
 
   /** Starts a change of the voters, unless another one is in flight. */
@@ -284,11 +297,20 @@ public final class RaftVoter {
 
   /** Whether a follower of this leader has the entry that established the current voters. */
   public boolean isCaughtUp(VoterId follower) {
+    return matchOf(follower) >= node.getCommittedMembers().getLogIndex();
+  }
+
+  /** Whether all entries of this leader are committed, and a follower has them. */
+  public boolean canTakeOver(VoterId follower) {
+    RaftLogStats log = resultOf(node.getReport()).getLog();
+    return Math.min(matchOf(follower), log.getCommitIndex()) >= log.getLastLogOrSnapshotIndex();
+  }
+
+  private long matchOf(VoterId follower) {
     return resultOf(node.getReport())
-            .getLog()
-            .getFollowerMatchIndices()
-            .getOrDefault(new VoterEndpoint(follower), 0L)
-        >= node.getCommittedMembers().getLogIndex();
+        .getLog()
+        .getFollowerMatchIndices()
+        .getOrDefault(new VoterEndpoint(follower), 0L);
   }
 
   private boolean maySend(RaftEndpoint target, RaftMessage message) {

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A voter's durable Raft state. It buffers MicroRaft's writes, and {@link #save} makes all those of
- * a step durable in one atomic write. No message of the step may be sent before that.
+ * A voter's durable Raft state. It buffers MicroRaft's writes, and {@link #save} stores all those
+ * of a step in one atomic write. No message of the step may be sent before that is durable.
  */
 public final class VoterState implements RaftStore {
 
@@ -65,6 +65,7 @@ public final class VoterState implements RaftStore {
   public static VoterState create(LogStorage storage, VoterId id, Incarnation incarnation) {
     if (!storage.read().isEmpty()) {
       storage.replace(List.of());
+      storage.sync();
     }
     return new VoterState(storage, new Identity(id, incarnation));
   }
@@ -82,6 +83,7 @@ public final class VoterState implements RaftStore {
     }
     founder.state = new HardState(true, term, Optional.empty());
     founder.save();
+    storage.sync();
     return founder;
   }
 
@@ -145,7 +147,19 @@ public final class VoterState implements RaftStore {
   }
 
   public VoterProgress progress(long process) {
-    return new VoterProgress(id(), process, writesAtStart, writes);
+    return new VoterProgress(id(), process, writesAtStart, durableWrites());
+  }
+
+  long writes() {
+    return writes;
+  }
+
+  long durableWrites() {
+    return writes - storage.pending();
+  }
+
+  void sync() {
+    storage.sync();
   }
 
   /** Returns the parts of the last snapshot; none if the voter has not received the log yet. */

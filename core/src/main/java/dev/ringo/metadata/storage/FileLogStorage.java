@@ -188,8 +188,15 @@ public final class FileLogStorage implements LogStorage, Closeable {
 
   @Override
   public void append(byte[] frame) {
+    appendAll(List.of(frame));
+  }
+
+  @Override
+  public void appendAll(List<byte[]> frames) {
     try {
-      write(frame);
+      for (byte[] frame : frames) {
+        write(frame);
+      }
       commit();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

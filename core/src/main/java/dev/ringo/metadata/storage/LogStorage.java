@@ -3,9 +3,9 @@ package dev.ringo.metadata.storage;
 import java.util.List;
 
 /**
- * A sequence of frames. Each write is atomic, and durable when it returns. After an {@link
- * java.io.UncheckedIOException}, it may or may not have happened, and the storage must be opened
- * again. Not thread-safe.
+ * A sequence of frames. Each write is atomic, and durable unless it is {@link #pending}. After an
+ * {@link java.io.UncheckedIOException}, it may or may not have happened, and the storage must be
+ * opened again. Not thread-safe.
  */
 public interface LogStorage {
 
@@ -16,4 +16,17 @@ public interface LogStorage {
 
   /** Replaces all frames. */
   void replace(List<byte[]> frames);
+
+  /** Appends frames with one sync. A crash may keep only the first ones. */
+  default void appendAll(List<byte[]> frames) {
+    frames.forEach(this::append);
+  }
+
+  /** Returns how many of the last writes are not durable yet. */
+  default long pending() {
+    return 0;
+  }
+
+  /** Waits until no write is pending. */
+  default void sync() {}
 }

@@ -32,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ final class ClusterLogHost implements LogHost {
 
   private final ActorSystem<?> system;
   private final Cluster cluster;
+  private final Executor disk;
   private final Optional<LogFiles> files;
   private final LogMemory memory;
   private final Optional<DiskFailure> failure;
@@ -57,7 +59,8 @@ final class ClusterLogHost implements LogHost {
   private Optional<List<MetadataRecord>> applied = Optional.empty();
   private long nextWarningMillis = Long.MIN_VALUE;
 
-  ClusterLogHost(ActorSystem<?> system) {
+  ClusterLogHost(ActorSystem<?> system, Executor disk) {
+    this.disk = disk;
     Config config = system.settings().config();
     this.system = system;
     cluster = Cluster.get(system);
@@ -234,11 +237,11 @@ final class ClusterLogHost implements LogHost {
 
   @Override
   public LogStorage committedStorage() {
-    return files.map(LogFiles::committed).orElse(memory.committed);
+    return files.map(it -> it.committed(disk)).orElse(memory.committed);
   }
 
   @Override
   public LogStorage voterStorage() {
-    return files.map(LogFiles::votes).orElse(memory.votes);
+    return files.map(it -> it.votes(disk)).orElse(memory.votes);
   }
 }

@@ -3,6 +3,7 @@ package dev.ringo.metadata.host;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -22,19 +23,22 @@ import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.MetadataSnapshot;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a member's {@link MetadataReplica}, and opens it again after a storage error. It blocks on
- * the disk.
+ * Runs a member's {@link MetadataReplica}, and opens it again after a storage error. Other threads
+ * write its files.
  */
 final class LogActor {
   static final String NAME = "ringo-metadata-log";
@@ -49,6 +53,10 @@ final class LogActor {
 
   private static final long SEARCH_DURATION_MILLIS = 5000;
 
+  /** A file needs at most two threads: one writes, and one has the next batch. */
+  private static final Executor WRITERS =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-metadata-writer", true));
+
   /** Runs on the actor's thread, before the replica advances. */
   record Call(Consumer<MetadataReplica> action) {}
 
@@ -61,6 +69,7 @@ final class LogActor {
     INSTANCE
   }
 
+  private final CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
   private final Cluster cluster;
   private final ClusterLogHost host;
   private final BiConsumer<LogState, Optional<List<MetadataRecord>>> publisher;
@@ -78,7 +87,7 @@ final class LogActor {
   /** Opens the replica, and publishes its saved state. Throws a {@link JournalException}. */
   LogActor(ActorSystem<?> system, BiConsumer<LogState, Optional<List<MetadataRecord>>> publisher) {
     this.cluster = Cluster.get(system);
-    this.host = new ClusterLogHost(system);
+    this.host = new ClusterLogHost(system, this::write);
     this.publisher = publisher;
     try {
       replica = host.open();
@@ -89,9 +98,19 @@ final class LogActor {
     publish();
   }
 
+  /** Advances the replica after a write, or fails it. */
+  private void write(Runnable task) {
+    CompletableFuture<Void> written = CompletableFuture.runAsync(task, WRITERS);
+    written
+        .minimalCompletionStage()
+        .handle((done, failure) -> new Call(any -> written.join()))
+        .thenAcceptBoth(started, (call, self) -> self.tell(call));
+  }
+
   Behavior<Object> behavior() {
     return Behaviors.setup(
         context -> {
+          started.complete(context.getSelf());
           akka.actor.ActorRef self = Adapter.toClassic(context.getSelf());
           cluster.subscribe(self, ClusterEvent.MemberEvent.class);
           cluster.system().eventStream().subscribe(self, ProcessExited.class);

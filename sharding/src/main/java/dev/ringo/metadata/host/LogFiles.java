@@ -5,6 +5,7 @@ import dev.ringo.journal.JournalException;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.log.MetadataSnapshot;
+import dev.ringo.metadata.storage.AsyncLogStorage;
 import dev.ringo.metadata.storage.FileLogStorage;
 import dev.ringo.metadata.storage.LogStorage;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,8 @@ public final class LogFiles {
   /** Keeps forgotten nodes from electing a leader among themselves. */
   private static final String FORGOTTEN = "forgotten";
 
+  private record OpenFile(FileLogStorage file, AsyncLogStorage writer) {}
+
   private final Path node;
 
   /**
@@ -51,7 +55,7 @@ public final class LogFiles {
   private boolean isClusterIdSaved;
 
   private final JournalLock lock;
-  private final Map<String, FileLogStorage> open = new HashMap<>();
+  private final Map<String, OpenFile> open = new HashMap<>();
   private Optional<String> clusterId = Optional.empty();
 
   /** Locks the log of a node directory. Throws a {@link JournalException} if that fails. */
@@ -159,12 +163,20 @@ public final class LogFiles {
     }
   }
 
-  LogStorage committed() {
-    return open.computeIfAbsent(COMMITTED, this::open);
+  LogStorage committed(Executor disk) {
+    return storage(COMMITTED, disk);
   }
 
-  LogStorage votes() {
-    return open.computeIfAbsent(VOTES, this::open);
+  LogStorage votes(Executor disk) {
+    return storage(VOTES, disk);
+  }
+
+  private LogStorage storage(String name, Executor disk) {
+    if (!open.containsKey(name)) {
+      FileLogStorage file = open(name);
+      open.put(name, new OpenFile(file, new AsyncLogStorage(file, disk)));
+    }
+    return open.get(name).writer();
   }
 
   private FileLogStorage open(String name) {
@@ -183,10 +195,11 @@ public final class LogFiles {
 
   /** Closes the files. Their next use recovers them as after a crash. */
   void closeFiles() {
-    for (FileLogStorage file : open.values()) {
-      try {
-        file.close();
-      } catch (IOException e) {
+    for (OpenFile each : open.values()) {
+      FileLogStorage file = each.file();
+      try (file) {
+        each.writer().sync();
+      } catch (IOException | UncheckedIOException e) {
         LOG.debug("A file of the metadata log was not closed", e);
       }
     }

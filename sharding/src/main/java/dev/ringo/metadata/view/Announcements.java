@@ -1,5 +1,6 @@
 package dev.ringo.metadata.view;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -19,8 +20,8 @@ import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 
 /**
- * What nodes tell all members about themselves: that they are leaving, are full or have a broken
- * disk. Thread-safe.
+ * What nodes tell all members: that they are leaving, are full or have a broken disk, and that a
+ * shard has moved. Thread-safe.
  */
 public final class Announcements {
   private static final String NAME = "ringo-announcements";
@@ -29,6 +30,13 @@ public final class Announcements {
   /** Asks the members to retire the store of a process, whose own log may have failed too. */
   record DiskFailed(long uid, DiskFailure failure) implements ControlMessage {}
 
+  /**
+   * Says that a shard has left the region at an address. Cluster Sharding may have dropped the
+   * requests so far, and buffers later ones. Published on each member's event stream.
+   */
+  public record ShardMoved(int shard, Address from) implements ControlMessage {}
+
+  private volatile long shardLeftNanos = System.nanoTime();
   private volatile Runnable listener = () -> {};
   private final Cluster cluster;
   private final ActorRefResolver resolver;
@@ -45,6 +53,7 @@ public final class Announcements {
         Behaviors.receive(Object.class)
             .onMessage(NodeProfiles.Announcement.class, it -> notifyIf(profiles.record(it)))
             .onMessage(DiskFailed.class, this::onDiskFailed)
+            .onMessage(ShardMoved.class, it -> onShardMoved(system, it))
             .build(),
         NAME,
         Props.empty());
@@ -60,6 +69,23 @@ public final class Announcements {
   private Behavior<Object> onDiskFailed(DiskFailed failed) {
     log.propose(new ClusterRecord.RetireStore(failed.uid(), failed.failure()), RETIRE_TIMEOUT);
     return Behaviors.same();
+  }
+
+  private Behavior<Object> onShardMoved(ActorSystem<?> system, ShardMoved moved) {
+    if (moved.from().equals(cluster.selfMember().address())) {
+      shardLeftNanos = System.nanoTime();
+    }
+    system.classicSystem().eventStream().publish(moved);
+    return Behaviors.same();
+  }
+
+  public void publish(ShardMoved moved) {
+    tellAll(moved);
+  }
+
+  /** Returns when a shard last left this node, by {@link System#nanoTime}. */
+  public long shardLeftNanos() {
+    return shardLeftNanos;
   }
 
   /** Sets the one listener for changes. It must not block, and has to call {@link #repeat} soon. */

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** Which nodes are present, from Akka Cluster and the metadata log. Thread-safe. */
 public final class ClusterView {
@@ -61,6 +62,9 @@ public final class ClusterView {
 
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
+
+  /** The nodes that have joined since the cluster was last settled. Their code is still cold. */
+  private Set<NodeId> newcomers = Set.of();
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
@@ -236,9 +240,19 @@ public final class ClusterView {
     Ring known = membership.ring();
     Map<NodeId, NodeProfile> current = profilesOf(nodes);
     Set<NodeId> demoted = image().demoted();
-    return known.profiles().equals(current) && known.demoted().equals(demoted)
+    Set<NodeId> before = newcomers;
+    // Without chunks, nobody would wait for a newcomer, and its shards would only have to move
+    // later.
+    newcomers =
+        current.keySet().stream()
+            .filter(it -> !known.hosts().containsKey(it) || (before.contains(it) && !isSettled()))
+            .filter(any -> !log.image().chunks().byId().isEmpty())
+            .collect(Collectors.toSet());
+    return known.profiles().equals(current)
+            && known.demoted().equals(demoted)
+            && newcomers.equals(before)
         ? known
-        : Ring.ofProfiles(current, demoted, tokensPerNode);
+        : Ring.ofProfiles(current, demoted, newcomers, tokensPerNode);
   }
 
   private Map<NodeId, NodeProfile> profilesOf(Map<NodeId, Member> nodes) {

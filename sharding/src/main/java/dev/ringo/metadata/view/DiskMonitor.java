@@ -10,8 +10,10 @@ import dev.ringo.metadata.host.MetadataDirectory;
 import dev.ringo.metadata.image.DiskFailure;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -25,7 +27,7 @@ public final class DiskMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /** The number of consecutive errors that are persistent. */
@@ -34,6 +36,7 @@ public final class DiskMonitor {
   private final ActorSystem<?> system;
   private final ClusterView view;
   private final Announcements announcements;
+  private final List<DiskProbe> probes = new CopyOnWriteArrayList<>();
   private volatile Optional<DiskFailure> dataFailure = Optional.empty();
   private volatile boolean hasMetadataFailed;
 
@@ -74,6 +77,14 @@ public final class DiskMonitor {
     return hasMetadataFailed;
   }
 
+  /**
+   * Returns how long the slowest directory takes to write, sync and read one block; 0 without a
+   * disk.
+   */
+  public long latencyNanos() {
+    return probes.stream().mapToLong(DiskProbe::latencyNanos).max().orElse(0);
+  }
+
   public boolean hasFailed() {
     return hasMetadataFailed || dataFailure.isPresent();
   }
@@ -98,6 +109,7 @@ public final class DiskMonitor {
   /** Returns empty when the member stops. */
   private Optional<DiskProbe.Fault> awaitFault(Path directory, Duration timeout) {
     DiskProbe probe = new DiskProbe(() -> DiskProbe.testWrite(directory));
+    probes.add(probe);
     int errors = 0;
     while (!isStopping()) {
       Optional<DiskProbe.Fault> fault = probe.run(timeout);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,7 +27,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tests a disk on a thread of its own, since the test may hang. Not thread-safe. */
+/**
+ * Tests a disk on a thread of its own, since the test may hang. Only {@link #latencyNanos} is
+ * thread-safe.
+ */
 public final class DiskProbe {
 
   private static final ExecutorService THREADS =
@@ -68,8 +72,17 @@ public final class DiskProbe {
   private final Test test;
   private Future<Optional<Fault>> running = completedFuture(Optional.empty());
 
+  private volatile OptionalLong runningSince = OptionalLong.empty();
+  private volatile long lastNanos;
+
   public DiskProbe(Test test) {
     this.test = test;
+  }
+
+  /** Returns the duration of the last test, or of the running one if that is longer. */
+  long latencyNanos() {
+    long now = System.nanoTime();
+    return Math.max(now - runningSince.orElse(now), lastNanos);
   }
 
   /** Runs the test, or waits for the last one if that still hangs. */
@@ -91,6 +104,7 @@ public final class DiskProbe {
   }
 
   private Optional<Fault> runTest() {
+    runningSince = OptionalLong.of(System.nanoTime());
     try {
       test.run();
       return Optional.empty();
@@ -103,6 +117,9 @@ public final class DiskProbe {
       return EXHAUSTED.matcher(error).find()
           ? Optional.empty()
           : Optional.of(new Fault(kind, error));
+    } finally {
+      lastNanos = System.nanoTime() - runningSince.orElseThrow();
+      runningSince = OptionalLong.empty();
     }
   }
 

@@ -151,21 +151,25 @@ final class ReplicaRewriteTest {
             .orElseThrow());
   }
 
+  /** Starts over if the scrubber has replaced the file meanwhile. */
   private static BitSet compact(ActorSystem<?> system, DomainName bucket) {
-    PublishedReplica replica = closed(system, bucket);
-    BitSet dead =
-        new GarbageSearch(
-                new KeyHistories(Services.of(system).reads(), bucket),
-                replica,
-                RetentionPolicy.NONE,
-                new BitSet())
-            .run()
-            .indexes();
+    BitSet removed = new BitSet();
     eventually(
-        () ->
-            assertThat(new ReplicaRewrite(actors(system), replica, dead).run(() -> true)).isTrue());
+        () -> {
+          PublishedReplica replica = closed(system, bucket);
+          BitSet dead =
+              new GarbageSearch(
+                      new KeyHistories(Services.of(system).reads(), bucket),
+                      replica,
+                      RetentionPolicy.NONE,
+                      new BitSet())
+                  .run()
+                  .indexes();
+          assertThat(new ReplicaRewrite(actors(system), replica, dead).run(() -> true)).isTrue();
+          removed.or(dead);
+        });
     assertThat(closed(system, bucket).entries().entries()).isZero();
-    return dead;
+    return removed;
   }
 
   /** Zeroes the start of an entry, and waits until all frames of the file are intact again. */
@@ -302,12 +306,7 @@ final class ReplicaRewriteTest {
     eventually(() -> assertThat(local.health().report(List.of(replica)).damaged()).isOne());
     if (compacts) {
       put(system, live, 300_000);
-      // The scrubber may be removing the dead blob too.
-      eventually(
-          () -> {
-            compact(system, bucket);
-            assertThat(closed(system, bucket).stored().entryAt(index).blobRef()).isEmpty();
-          });
+      compact(system, bucket);
     } else {
       Files.move(hidden, other);
     }

@@ -119,6 +119,11 @@ final class MetadataLedger {
     histories.clear();
   }
 
+  /** Allows a copy to shrink, after a crash has lost its pending writes. */
+  void onLostTail(MetadataNode node) {
+    lastSeen.remove(node);
+  }
+
   void onDamage(MetadataNode node) {
     lastSeen.remove(node);
     restored.remove(node);

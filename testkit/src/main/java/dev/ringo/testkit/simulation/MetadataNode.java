@@ -8,6 +8,7 @@ import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.log.LogHost;
 import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.metadata.storage.AsyncLogStorage;
 import dev.ringo.metadata.storage.LogStorage;
 import dev.ringo.metadata.storage.MemoryLogStorage;
 import dev.ringo.ring.NodeId;
@@ -37,6 +38,7 @@ final class MetadataNode implements LogHost {
   private final String zone;
   private Optional<StoreId> store;
   private int moves;
+  private long uid;
   private Optional<MetadataReplica> replica = Optional.empty();
   private Optional<ClusterProcess> clusterProcess = Optional.empty();
   private long timerMillis;
@@ -44,6 +46,14 @@ final class MetadataNode implements LogHost {
   private boolean crashesAtNextWrite;
   private int fsyncMillis;
   private long checkpoint;
+
+  /** The time that a write in the background takes. A crash loses it. */
+  private int backgroundMillis;
+
+  private boolean isWritingInBackground;
+  private int crashes;
+  private LogStorage committedWriter = committed;
+  private LogStorage votesWriter = votes;
 
   MetadataNode(MetadataWorld world, int number, String zone, boolean isStore) {
     this.world = world;
@@ -58,6 +68,10 @@ final class MetadataNode implements LogHost {
 
   String address() {
     return number + ":" + moves;
+  }
+
+  long uid() {
+    return uid;
   }
 
   boolean isStore() {
@@ -97,7 +111,9 @@ final class MetadataNode implements LogHost {
     crashesAtNextWrite = false;
     pausedUntilMillis = 0;
     timerMillis = Long.MAX_VALUE;
-    long uid = random();
+    uid = random();
+    committedWriter = new AsyncLogStorage(new CrashingStorage(committed), this::writeLater);
+    votesWriter = new AsyncLogStorage(new CrashingStorage(votes), this::writeLater);
     clusterProcess =
         world.hasMembership ? Optional.of(new ClusterProcess(world, this, uid)) : Optional.empty();
     replica =
@@ -117,6 +133,10 @@ final class MetadataNode implements LogHost {
 
   void crash() {
     log("crashes");
+    crashes++;
+    if (committedWriter.pending() > 0) {
+      world.ledger.onLostTail(this);
+    }
     clusterProcess.ifPresent(ClusterProcess::stop);
     replica.ifPresent(MetadataReplica::close);
     replica = Optional.empty();
@@ -129,6 +149,11 @@ final class MetadataNode implements LogHost {
 
   void setFsyncMillis(int millis) {
     fsyncMillis = millis;
+    backgroundMillis = millis;
+  }
+
+  void setBackgroundMillis(int millis) {
+    backgroundMillis = millis;
   }
 
   void pause(long millis) {
@@ -270,12 +295,33 @@ final class MetadataNode implements LogHost {
 
   @Override
   public LogStorage committedStorage() {
-    return new CrashingStorage(committed);
+    return committedWriter;
   }
 
   @Override
   public LogStorage voterStorage() {
-    return new CrashingStorage(votes);
+    return votesWriter;
+  }
+
+  private void writeLater(Runnable write) {
+    int before = crashes;
+    world.timeline.schedule(
+        backgroundMillis + world.random.nextInt(3),
+        () -> number + " writes",
+        () -> {
+          if (crashes == before) {
+            run(any -> writeInBackground(write));
+          }
+        });
+  }
+
+  private void writeInBackground(Runnable write) {
+    isWritingInBackground = true;
+    try {
+      write.run();
+    } finally {
+      isWritingInBackground = false;
+    }
   }
 
   @Override
@@ -316,7 +362,8 @@ final class MetadataNode implements LogHost {
     }
 
     private void write(Runnable write) {
-      pausedUntilMillis = Math.max(pausedUntilMillis, nowMillis()) + fsyncMillis;
+      pausedUntilMillis =
+          Math.max(pausedUntilMillis, nowMillis()) + (isWritingInBackground ? 0 : fsyncMillis);
       if (!crashesAtNextWrite || world.random.nextBoolean()) {
         write.run();
       }

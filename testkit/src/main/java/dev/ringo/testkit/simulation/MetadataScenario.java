@@ -51,6 +51,10 @@ final class MetadataScenario {
   private final SplittableRandom random;
   private final Kind kind;
   private final int zones;
+
+  /** Slow disks allow few commits, which would hide other faults. */
+  private final boolean hasSlowDisks;
+
   private final Set<MetadataNode> leaving = new LinkedHashSet<>();
   private final Consumer<MetadataNode> powerCut;
 
@@ -60,6 +64,7 @@ final class MetadataScenario {
     this.random = world.random;
     this.kind = Kind.values()[random.nextInt(Kind.values().length)];
     this.zones = random.nextInt(1, 4);
+    this.hasSlowDisks = random.nextInt(3) == 0;
   }
 
   /**
@@ -98,6 +103,9 @@ final class MetadataScenario {
       }
       world.runFor(random.nextInt(20));
       injectFault(any());
+      if (hasSlowDisks && fault % 3 == 0) {
+        changeSpeed(any());
+      }
       any().run(world.ledger::propose);
       if (fault % 4 == 1) {
         any().run(world.ledger::eraseOrHold);
@@ -164,6 +172,17 @@ final class MetadataScenario {
     }
   }
 
+  /** Makes a disk slow or fast. The log's verdict may be wrong, and a stop may never follow. */
+  private void changeSpeed(MetadataNode node) {
+    node.setBackgroundMillis(random.nextInt(2) * random.nextInt(1500));
+    long uid = node.uid();
+    ClusterRecord verdict =
+        random.nextInt(4) == 0
+            ? new ClusterRecord.BeginShutdown(uid)
+            : new ClusterRecord.MarkSlow(uid, random.nextInt(4) > 0);
+    node.run(replica -> replica.propose(verdict, Duration.ofSeconds(2)));
+  }
+
   private void forgetUnreachable(MetadataNode node) {
     node.run(
         replica -> {
@@ -185,6 +204,7 @@ final class MetadataScenario {
   private void heal() {
     world.trace.log(() -> "all faults are healed");
     world.network.heal();
+    world.nodes.forEach(node -> node.setBackgroundMillis(random.nextInt(50)));
     leaving.forEach(MetadataNode::crash);
     world.nodes.forEach(node -> node.setCrashAtNextWrite(false));
     world.nodes.forEach(MetadataNode::start);

@@ -10,6 +10,7 @@ import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.SlownessRule;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import java.util.LinkedHashMap;
@@ -53,6 +54,8 @@ final class Node {
 
   /** The time that a slow disk adds to each write. */
   int diskMillis;
+
+  final SlownessRule slowness = new SlownessRule(10);
 
   Node(World world, int index, NodeId id, boolean durable) {
     this.world = world;
@@ -164,9 +167,15 @@ final class Node {
         offset);
   }
 
-  /** Catches up with the metadata log, and registers if necessary. */
+  /** Judges its disk, catches up with the metadata log, and registers if necessary. */
   void sync() {
     if (isUp()) {
+      slowness.observe(
+          diskMillis,
+          world.nodes.stream()
+              .filter(it -> it != this && world.areInContact(this, it))
+              .map(it -> it.slowness.averageLatency())
+              .toList());
       world.log.replicateTo(this);
       if (!isRegistered) {
         world.log.propose(this, registration());

@@ -55,6 +55,16 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   }
 
   @Override
+  public boolean isResponsive(ReplicaId replica) {
+    return !isUnreachable(replica) && !world.nodeOf(replica).slowness.isSlow();
+  }
+
+  @Override
+  public long typicalLatency() {
+    return node.slowness.typicalLatency();
+  }
+
+  @Override
   public boolean mayComeBack(ReplicaId replica) {
     return world.hasFaults() && !isMember(world.nodeOf(replica)) && world.chance(90);
   }

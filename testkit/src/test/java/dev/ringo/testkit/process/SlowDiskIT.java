@@ -3,99 +3,140 @@ package dev.ringo.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.testkit.harness.DiskFaults;
-import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
-import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three disks has slow fsyncs: first that of another voter, then the metadata leader's. */
+/**
+ * No request is retried, and the nodes' timeouts exceed that of a request. So one that waits for a
+ * held disk, for a stalled replica's exclusion or for a resend fails.
+ */
 @Tag("system")
 final class SlowDiskIT {
-  /**
-   * Below {@code ringo.replication.max-replica-lag}, so that no single write excludes a replica.
-   */
-  private static final Duration DELAY = Duration.ofMillis(500);
-
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final int PUTS = 50;
+  private static final int DOMAINS = 6;
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir private Path data;
-  private final DomainHistory history = new DomainHistory();
+  private final AtomicInteger keys = new AtomicInteger();
 
   @Test
-  void aSlowReplicaIsExcludedAndReturns() throws Exception {
+  void requestsWaitNeitherForAHeldDiskNorForAPlannedStop() throws Exception {
     DiskFaults disks = new DiskFaults(data);
+    NodeSpec spec =
+        disks
+            .injectInto(NodeSpec.SMALL.withData(data))
+            .withSettings(
+                "ringo.domain.chunk-size=100000",
+                "ringo.store.stall-timeout=10m",
+                "ringo.replication.max-replica-lag=30s",
+                "ringo.client.attempt-timeout=30s",
+                "ringo.client.failover-attempt-timeout=30s");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "slow-disk"))) {
-      List<ProcessNode> nodes = cluster.start(3, disks.injectInto(NodeSpec.SMALL.withData(data)));
-      GatewayClient client = GatewayClient.of(cluster, "archive", history, LIMIT);
-      client.create();
-      measure("healthy", client);
-      for (boolean isLeader : List.of(false, true)) {
-        cluster.awaitHealthy(LIMIT);
-        String leader =
-            Awaitility.await("a leader")
-                .atMost(LIMIT)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                    () -> nodes.get(0).get("/mon/ring/health").at("/metadata/leader").asText(),
-                    it -> !it.isEmpty());
-        ProcessNode slow =
-            nodes.stream()
-                .filter(node -> leader.contains(node.id().toString()) == isLeader)
-                .findFirst()
-                .orElseThrow();
-        Path directory = data.resolve(slow.id().toString());
-
-        disks.delaySyncs(directory, DELAY);
-        Awaitility.await("puts that do not wait for the slow disk")
-            .atMost(LIMIT)
-            .ignoreExceptionsInstanceOf(IOException.class)
-            .untilAsserted(
-                () -> {
-                  assertThat(measure(isLeader ? "slow leader" : "slow voter", client))
-                      .isLessThan(DELAY);
-                  assertThat(isInSync(slow)).isFalse();
-                });
-        assertThat(client.get("key")).isPresent();
-
-        disks.heal(directory);
-        Awaitility.await("the replica to return")
-            .atMost(LIMIT)
-            .ignoreExceptionsInstanceOf(IOException.class)
-            .until(() -> isInSync(slow));
+      List<ProcessNode> nodes = cluster.start(3, spec);
+      cluster.awaitHealthy(LIMIT);
+      for (int domain = 0; domain < DOMAINS; domain++) {
+        send(nodes.get(0), "POST", "d" + domain + "?create&", "");
       }
-      assertThat(client.get("key")).isPresent();
-      assertThat(DomainChecker.check(history).violations()).isEmpty();
+      ProcessNode slow = leaderOf(nodes);
+      List<ProcessNode> others = nodes.stream().filter(it -> it != slow).toList();
+
+      disks.hang(data.resolve(slow.id().toString()));
+      await()
+          .until(
+              () ->
+                  others
+                      .get(0)
+                      .get("/mon/ring/health")
+                      .path("slow")
+                      .toString()
+                      .contains(slow.id().toString()));
+      for (int domain = 0; domain < DOMAINS; domain++) {
+        // The large value fills the chunk.
+        putAndGet(others.get(domain % 2), domain, 1_000_000);
+        for (ProcessNode gateway : nodes) {
+          putAndGet(gateway, domain, 100);
+        }
+      }
+      disks.heal(data.resolve(slow.id().toString()));
+      await().until(() -> slow.get("/mon/ring/health").path("state").asText().equals("ok"));
+
+      ProcessNode leader = leaderOf(nodes);
+      stopUnderLoad(leader, slow);
+      assertThat(leaderOf(cluster.nodes())).isNotSameAs(leader);
     }
   }
 
-  private static boolean isInSync(ProcessNode node) throws IOException {
-    return HeldReplicas.on(node).get(0).required("in_sync").asBoolean();
+  private void stopUnderLoad(ProcessNode node, ProcessNode gateway) throws Exception {
+    ExecutorService clients = Executors.newCachedThreadPool();
+    try {
+      List<Future<Integer>> running =
+          IntStream.range(0, DOMAINS)
+              .mapToObj(
+                  domain ->
+                      clients.submit(
+                          () -> {
+                            do {
+                              putAndGet(gateway, domain, 100);
+                            } while (node.isAlive());
+                            return domain;
+                          }))
+              .toList();
+      assertThat(node.terminate()).isZero();
+      for (Future<Integer> client : running) {
+        putAndGet(gateway, client.get(), 1_000_000);
+      }
+    } finally {
+      clients.shutdownNow();
+    }
   }
 
-  /** Prints the latencies of some puts, and returns their median. */
-  private Duration measure(String label, GatewayClient client) {
-    long[] millis = new long[PUTS];
-    for (int i = 0; i < PUTS; i++) {
-      long start = System.nanoTime();
-      assertThat(client.put("key", "value " + history.size()))
-          .isEqualTo(DomainHistory.Outcome.STORED);
-      millis[i] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-    }
-    System.out.println(label + ": puts took " + Arrays.toString(millis) + " ms");
-    Arrays.sort(millis);
-    return Duration.ofMillis(millis[PUTS / 2]);
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class);
+  }
+
+  private static ProcessNode leaderOf(List<ProcessNode> nodes) throws IOException {
+    String leader = nodes.get(0).get("/mon/ring/health").at("/metadata/leader").asText();
+    return nodes.stream().filter(it -> leader.contains(it.id().toString())).findAny().orElseThrow();
+  }
+
+  private void putAndGet(ProcessNode gateway, int domain, int bytes) throws Exception {
+    String path = "d" + domain + "/" + keys.incrementAndGet() + "?";
+    String value = path + "x".repeat(bytes);
+    assertThat(send(gateway, "POST", path, value)).startsWith("[\"ok\"");
+    assertThat(send(gateway, "GET", path + "single&", "")).isEqualTo(value);
+  }
+
+  private static String send(ProcessNode gateway, String method, String path, String body)
+      throws Exception {
+    HttpResponse<String> response =
+        HTTP.send(
+            HttpRequest.newBuilder(gateway.gateway().resolve("/mon/data/" + path + "timeout=20000"))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(LIMIT)
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode())
+        .as("%s %s at %s: %.300s", method, path, gateway, response.body())
+        .isEqualTo(200);
+    return response.body();
   }
 }
