@@ -14,7 +14,8 @@
 #include <unistd.h>
 
 enum { SLOTS = 64, SECTORS = 256, SECTOR_BYTES = 4096 };
-/* A positive fault is the delay of each sync in milliseconds. */
+/* A positive fault is the delay of each sync in milliseconds or, with this bit, of each read. */
+enum { SLOW_READS = 1 << 30 };
 enum { IO_ERROR = -1, READ_ONLY = -2, HANG = -3, UNREADABLE = -4, NO_SYNC = -5 };
 enum operation { READ, WRITE, SYNC };
 enum { SKIPPED = 2 };
@@ -37,10 +38,15 @@ __attribute__((constructor)) static void map_slots(void) {
   close(fd);
 }
 
-static int inject(struct slot *slot, enum operation operation) {
+/* Opening a file is not delayed. */
+static int delays(int fault, int fd, enum operation operation) {
+  return fault > 0 && fd >= 0 && operation == (fault & SLOW_READS ? READ : SYNC);
+}
+
+static int inject(struct slot *slot, int fd, enum operation operation) {
   while (slot->fault == HANG && operation != READ) usleep(20000);
   int fault = slot->fault;
-  if (fault > 0 && operation == SYNC) usleep(1000 * fault);
+  if (delays(fault, fd, operation)) usleep(1000 * (fault & ~SLOW_READS));
   if (fault == NO_SYNC && operation == SYNC) return SKIPPED;
   if (fault != IO_ERROR && (fault != READ_ONLY || operation == READ)) return 0;
   errno = fault == IO_ERROR ? EIO : EROFS;
@@ -51,7 +57,7 @@ static int inject(struct slot *slot, enum operation operation) {
 static int fails(const char *path, int fd, enum operation operation) {
   char link[32], target[PATH_MAX];
   for (int i = 0; slots && i < SLOTS && slots[i].directory[0]; i++) {
-    if (!slots[i].fault || (slots[i].fault > 0 && operation != SYNC)) continue;
+    if (!slots[i].fault || (slots[i].fault > 0 && !delays(slots[i].fault, fd, operation))) continue;
     if (!path) {
       sprintf(link, "/proc/self/fd/%d", fd);
       ssize_t length = readlink(link, target, sizeof target - 1);
@@ -64,7 +70,7 @@ static int fails(const char *path, int fd, enum operation operation) {
         errno = EIO;
         return 1;
       }
-      return inject(&slots[i], operation);
+      return inject(&slots[i], fd, operation);
     }
   }
   return 0;

@@ -32,6 +32,7 @@ public final class DiskFaults {
   private static final int HANG = -3;
   private static final int UNREADABLE = -4;
   private static final int NO_SYNC = -5;
+  private static final int SLOW_READS = 1 << 30;
 
   private final Map<String, String> environment;
   private final MappedByteBuffer slots;
@@ -85,6 +86,11 @@ public final class DiskFaults {
 
   public void delaySyncs(Path directory, Duration delay) {
     set(directory, Math.toIntExact(delay.toMillis()));
+  }
+
+  /** Delays each read, also from the page cache. Memory mappings are not affected. */
+  public void delayReads(Path directory, Duration delay) {
+    set(directory, SLOW_READS | Math.toIntExact(delay.toMillis()));
   }
 
   /** Makes syncs succeed without any effect, as if the code had none. */
