@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
       GrowthBench.class,
       VolumeBench.class,
       FailoverBench.class,
-      RebalanceBench.class,
+      DisturbancesBench.class,
       ScaleBench.class,
       YcsbBench.class
     },

@@ -18,12 +18,11 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A load generator that keeps a constant number of puts or gets in flight, or a constant rate. */
+/** A load generator that keeps a constant number of puts or gets in flight. */
 final class Load {
 
   private static final long SEED = 42;
@@ -38,39 +37,13 @@ final class Load {
   /** The threads that send requests. Clients that do not block share two of them. */
   private final Executor executor;
 
-  /** Waits until the next request is due, and returns that time in nanoseconds. */
-  private final LongSupplier schedule;
-
   Load(Peer peer, int valueSize) {
-    this(peer, valueSize, System::nanoTime);
-  }
-
-  private Load(Peer peer, int valueSize, LongSupplier schedule) {
-    this.schedule = schedule;
     this.peer = peer;
     this.value = valueOf(valueSize);
     this.executor =
         peer.isBlocking()
             ? Executors.newCachedThreadPool()
             : new ForkJoinPool(2, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
-  }
-
-  /**
-   * Returns a load of a number of requests per second, from now on. A latency includes the time for
-   * which its request was overdue, so a stall cannot hide the requests that it delays.
-   */
-  Load atRate(double perSecond) {
-    AtomicLong next = new AtomicLong(System.nanoTime());
-    return new Load(
-        peer,
-        value.length,
-        () -> {
-          long due = next.getAndAdd((long) (1e9 / perSecond));
-          while (due - System.nanoTime() > 0) {
-            LockSupport.parkNanos(due - System.nanoTime());
-          }
-          return due;
-        });
   }
 
   static byte[] valueOf(int size) {
@@ -93,19 +66,20 @@ final class Load {
   }
 
   Measurement puts(LongSupplier keys, int outstanding, Measurement measurement) {
-    return run(
-        outstanding,
-        measurement,
-        measurement::isOver,
-        () -> peer.put().apply(key(keys.getAsLong()), value));
+    return run(outstanding, measurement, measurement::isOver, () -> putOnce(keys.getAsLong()));
   }
 
   Measurement gets(LongSupplier keys, int outstanding, Measurement measurement) {
-    return run(
-        outstanding,
-        measurement,
-        measurement::isOver,
-        () -> peer.get().apply(key(keys.getAsLong())).thenAccept(this::check));
+    return run(outstanding, measurement, measurement::isOver, () -> getOnce(keys.getAsLong()));
+  }
+
+  CompletionStage<?> putOnce(long number) {
+    return peer.put().apply(key(number), value);
+  }
+
+  /** Fails unless the key has this load's value. */
+  CompletionStage<?> getOnce(long number) {
+    return peer.get().apply(key(number)).thenAccept(this::check);
   }
 
   private void check(byte[] found) {
@@ -185,7 +159,7 @@ final class Load {
           @Override
           public void run() {
             while (!isOver.getAsBoolean()) {
-              long startNanos = schedule.getAsLong();
+              long startNanos = System.nanoTime();
               CompletionStage<?> measured =
                   request.get().handle((done, error) -> measurement.add(startNanos, error));
               if (!measured.toCompletableFuture().isDone()) {

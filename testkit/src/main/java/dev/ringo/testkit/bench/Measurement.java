@@ -111,10 +111,6 @@ final class Measurement {
     }
   }
 
-  long successes() {
-    return nanos.getTotalCount();
-  }
-
   long failures() {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }

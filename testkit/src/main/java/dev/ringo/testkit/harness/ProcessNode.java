@@ -88,7 +88,8 @@ public final class ProcessNode {
     }
   }
 
-  void awaitReady(Duration timeout) {
+  /** Waits until the node serves. */
+  public void awaitReady(Duration timeout) {
     try {
       Awaitility.await().atMost(timeout).until(() -> isReady() || !process.isAlive());
     } catch (ConditionTimeoutException e) {
