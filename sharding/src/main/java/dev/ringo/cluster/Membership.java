@@ -6,6 +6,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.DiskFailure;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -189,7 +190,13 @@ public record Membership(
       stores.put(node.get(), store);
       String host = hostOf(member.getRoles()).orElse("");
       hosts.put(node.get(), host);
-      if (member.status().equals(MemberStatus.up()) && !isLeaving) {
+      // A node that stops in order to return keeps its replicas while it leaves the Akka cluster.
+      boolean willReturn =
+          image
+              .find(node.get())
+              .filter(it -> it.state() == StoreRegistration.State.STOPPING)
+              .isPresent();
+      if ((member.status().equals(MemberStatus.up()) || willReturn) && !isLeaving) {
         onRing.put(node.get(), member);
       }
       if (isJoining(member)) {

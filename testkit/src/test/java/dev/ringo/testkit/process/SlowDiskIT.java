@@ -66,7 +66,7 @@ final class SlowDiskIT {
                   others
                       .get(0)
                       .get("/mon/ring/health")
-                      .path("slow")
+                      .path("slow_stores")
                       .toString()
                       .contains(slow.id().toString()));
       for (int domain = 0; domain < DOMAINS; domain++) {
