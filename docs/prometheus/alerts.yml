@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: '{{ $value }} nodes have broken data disks.'
           runbook: docs/run/broken-disk.md
+      - alert: RingoDiskSlow
+        expr: max by (node) (ringo_cluster_store_slow) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.node }} is slow. Stop other work on it, or replace it.
+          runbook: docs/run/broken-disk.md
       - alert: RingoNodeDown
         expr: up{job="ringo"} == 0
         for: 5m

@@ -94,6 +94,8 @@ export interface Health {
   state: string;
   /** A human-readable description of the state. */
   summary: string;
+  /** The nodes whose disks are much slower than those of their peers. */
+  slow_stores: string[];
   [field: string]: unknown;
 }
 

@@ -653,7 +653,8 @@ paths:
         `bytes_left`, `bytes_per_second` and, while there is progress, `seconds_left`. While replica counts change, its
         `count_changes` lists `domain`, `replicas` and `chunks_left`. `metadata` has the `offset` of the metadata log,
         and either `leader`, `voters` and `voters_up`, or the `problem`. Its `copies` list `node`, `role` (`leader`,
-        `voter` or `observer`) and, for a reachable node, `lag` in entries.
+        `voter` or `observer`) and, for a reachable node, `lag` in entries. `slow_stores` names the nodes whose disks are
+        much slower than those of their peers.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:

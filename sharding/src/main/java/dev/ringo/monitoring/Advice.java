@@ -35,6 +35,13 @@ public record Advice(String works, String todo, String command, String page) {
           "./ringo status",
           "run/broken-disk");
 
+  static final Advice SLOW_DISK =
+      new Advice(
+          ALL,
+          "Stop other work on the slow node's disk, or replace it. The store is used again once it keeps up.",
+          "iostat -x 5",
+          "run/broken-disk");
+
   static final Advice SCRUB =
       new Advice(
           "Values that are damaged in all replicas cannot be read. Everything else works.",

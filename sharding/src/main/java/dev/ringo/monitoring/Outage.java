@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param forgetVersion changes whenever a node is forgotten; 0 before
  * @param rolledBack the names of the nodes that have started on a rolled-back directory
  * @param criticalZones the zones whose loss would leave no majority of the nodes
+ * @param slow the nodes whose stores are much slower than their peers
  */
 public record Outage(
     List<DomainName> domains,
@@ -29,10 +30,13 @@ public record Outage(
     long forgetVersion,
     List<String> rolledBack,
     List<String> criticalZones,
-    List<RetiredStore> retired) {
+    List<RetiredStore> retired,
+    List<NodeName> slow) {
 
   public static final Outage NONE =
-      new Outage(List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of());
+      new Outage(
+          List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of(),
+          List.of());
 
   private static final int MAX_NAMED = 100;
 
@@ -71,7 +75,8 @@ public record Outage(
         sorted(ring.criticalZones(ring.nodes()).stream()),
         image.retired().stream()
             .map(it -> new RetiredStore(it.name(), it.history().failure().orElseThrow()))
-            .toList());
+            .toList(),
+        image.slow().stream().map(StoreRegistration::name).toList());
   }
 
   private static List<DomainName> offline(ChunkAvailability.Totals chunks, boolean isTable) {

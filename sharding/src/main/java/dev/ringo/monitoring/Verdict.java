@@ -20,6 +20,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     Verdict verdict =
         worst(health)
             .withDelay(health)
+            .withSlow(health)
             .withRetired(health.outage().retired())
             .withSingleDisk(health)
             .withCertificate(health.certificate())
@@ -50,6 +51,23 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
 
   private static boolean isStalled(ClusterHealth health) {
     return health.rebuild().activity() == RebuildProgress.Activity.STALLED;
+  }
+
+  private Verdict withSlow(ClusterHealth health) {
+    List<String> slow = health.outage().slow().stream().map(Object::toString).toList();
+    boolean isWorst =
+        health.missingNodes().isEmpty() && advice.map(Advice.WAIT::equals).orElse(true);
+    return slow.isEmpty()
+        ? this
+        : new Verdict(
+            state,
+            isWorst ? Optional.of(Advice.SLOW_DISK) : advice,
+            summary + " Slow stores: " + String.join(", ", slow) + ".");
+  }
+
+  /** A slow store stays out of sync and gets no moves, which is neither progress nor a stall. */
+  private static boolean hasSlowStore(ClusterHealth health) {
+    return !health.outage().slow().isEmpty();
   }
 
   private Verdict withRetired(List<Outage.RetiredStore> retired) {
@@ -162,6 +180,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           unresponsive + (health.incomplete() > 0 ? "; " + underReplicated + "." : "."));
     } else if (health.incomplete() > 0
         && isStalled(health)
+        && !hasSlowStore(health)
         && health.nodes() >= health.targetReplicas()) {
       return new Verdict(
           State.UNDER_REPLICATED,
@@ -172,7 +191,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           health.nodes() < health.targetReplicas()
               ? ": %s nodes are required, and there %s."
                   .formatted(health.targetReplicas(), are(health.nodes()))
-              : health.catchingUp() > 0
+              : health.catchingUp() > 0 && !hasSlowStore(health)
                   ? "; " + count(health.catchingUp(), "is", "are") + " catching up."
                   : ".";
       return new Verdict(
@@ -204,7 +223,9 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     String entries = "with " + count(health.behind(), "entry", "entries") + " to go.";
     if (isStalled(health)
         && health.leaving() + health.misplacedOwners() + health.catchingUp() > 0) {
-      return "All data is fully replicated, but moving it has stalled. " + Advice.UNBLOCK.todo();
+      return hasSlowStore(health)
+          ? "All data is fully replicated. Moves to slow stores are paused."
+          : "All data is fully replicated, but moving it has stalled. " + Advice.UNBLOCK.todo();
     } else if (health.leaving() + health.misplacedOwners() > 0) {
       return "Data is moving: %s and %s are on their way to other nodes%s"
           .formatted(

@@ -181,6 +181,42 @@ final class ClusterHealthTest {
         .contains(Advice.WAIT);
   }
 
+  private static ClusterHealth withSlowStore(ChunkAvailability.Totals chunks, Activity activity) {
+    List<MemberReport> members =
+        IntStream.range(0, 3)
+            .mapToObj(i -> member(i, true, Optional.of(copying(activity, 0))))
+            .toList();
+    Outage outage =
+        new Outage(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(members.get(1).node()));
+    return ClusterHealth.of(members, List.of(), chunks, outage, MetadataHealth.UNKNOWN);
+  }
+
+  @Test
+  void aSlowStoreIsNamedInsteadOfACatchUpOrAStall() {
+    String named = " Slow stores: ringo-%032x@h.".formatted(1);
+    for (Activity activity : Activity.values()) {
+      ClusterHealth health = withSlowStore(chunks(2, 0, 2, 0), activity);
+      says(health, State.UNDER_REPLICATED, "2 chunks are under-replicated." + named);
+      assertThat(health.advice()).contains(Advice.SLOW_DISK);
+    }
+    ClusterHealth moving = withSlowStore(chunks(2, 0, 0, 0), Activity.STALLED);
+    says(
+        moving, State.OK, "All data is fully replicated. Moves to slow stores are paused." + named);
+    assertThat(moving.advice()).contains(Advice.SLOW_DISK);
+    assertThat(withSlowStore(chunks(2, 0, 2, 1), Activity.ACTIVE).advice())
+        .map(Advice::page)
+        .contains("run/most-nodes-lost");
+  }
+
   @Test
   void aDeliberateDelayIsCountedDown() {
     NodeHealth delayed = copying(Activity.ACTIVE, 7_500);
@@ -338,6 +374,7 @@ final class ClusterHealthTest {
             List.of(new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), gone, false)),
             List.of(),
             0,
+            List.of(),
             List.of(),
             List.of(),
             List.of());

@@ -30,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +42,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Metrics for Prometheus: the gateway's requests, the storage of this node, the health of the
- * cluster, and the JVM. The number of series does not depend on the number of domains or nodes.
+ * cluster, and the JVM. The number of series does not depend on the number of domains or healthy
+ * nodes.
  */
 public final class Metrics {
 
@@ -146,6 +148,8 @@ public final class Metrics {
           gauge("ringo_metadata_lag_entries", "Entries of the metadata log that this node lacks"),
               copy -> copy.lag().isPresent() ? (double) copy.lag().getAsLong() : Double.NaN);
 
+  private volatile List<NodeName> slowStores = List.of();
+
   private final Gauge certificateRemaining =
       gauge(
           "ringo_cluster_certificate_remaining_seconds",
@@ -205,6 +209,12 @@ public final class Metrics {
         .name("ringo_http_connections")
         .help("Open connections of the gateway")
         .callback(gauge -> gauge.call(connections.getAsInt()))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("ringo_cluster_store_slow")
+        .help("1 for each node whose store is much slower than its peers")
+        .labelNames("node")
+        .callback(gauge -> slowStores.forEach(node -> gauge.call(1, node.toString())))
         .register(registry);
     Map<String, ByteBudget> buffers =
         Map.of(
@@ -295,6 +305,7 @@ public final class Metrics {
         state.setFalse(each.label());
       }
     }
+    slowStores = health.outage().slow();
     certificateRemaining.set(
         health
             .certificate()

@@ -225,6 +225,7 @@ public record Status(RingoClient client, boolean isInsecure) {
         health.unreachable().stream().map(Object::toString).toList(),
         health.missingNodes().stream().map(Status::missing).toList(),
         health.outage().retired().stream().map(Status::retired).toList(),
+        health.outage().slow().stream().map(Object::toString).toList(),
         counts(health),
         health.readOnlyNodes().stream().map(Status::readOnlyNode).toList(),
         health.moving().stream()

@@ -19,6 +19,7 @@ public record HealthReply(
     List<String> unreachable,
     List<Missing> missingNodes,
     List<NodeProblem> retiredStores,
+    List<String> slowStores,
     @JsonUnwrapped Counts counts,
     List<NodeProblem> readOnlyNodes,
     List<Move> moving,

@@ -6,6 +6,7 @@ import { html } from './preact.js';
 const HEADLINES = {
   ok: 'The cluster is healthy.',
   'node missing': 'All data is fully replicated, but a node is missing.',
+  'slow store': 'All data is fully replicated, but a disk is slow.',
   'under-replicated': 'All data is available, but some is under-replicated.',
   'certificate expired': 'The certificate of a node has expired.',
   'read-only': 'All data can be read, but some nodes reject writes.',
@@ -23,6 +24,7 @@ function nodesOf(health) {
       .map((node) => ({ node, reason: 'unreachable' })),
     // The summary already gives the reasons for the first three.
     ...health.read_only_nodes.map(({ node, reason }, i) => ({ node, reason: i > 2 && reason })),
+    ...(health.slow_stores ?? []).map((node) => ({ node, reason: 'slow disk' })),
   ];
 }
 
@@ -50,7 +52,8 @@ export function Health({ health }) {
   const offline = [...health.unavailable_domains ?? [], ...health.unavailable_tables ?? []];
   // The full names of nodes have a row of their own.
   const summary = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
-  const state = health.state === 'ok' && health.advice ? 'node missing' : health.state;
+  const warning = health.slow_stores?.length > 0 && health.missing_nodes.length === 0 ? 'slow store' : 'node missing';
+  const state = health.state === 'ok' && health.advice ? warning : health.state;
   return html`
     <section class="health" data-state=${state}>
       <div role="status">

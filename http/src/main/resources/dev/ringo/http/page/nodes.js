@@ -7,10 +7,11 @@ import { html } from './preact.js';
 const PAGE_SIZE = 8;
 
 /** Returns the severity and label of a node's state, checking the worst conditions first. */
-function stateOf(node) {
+function stateOf(node, health) {
   if (node.missing) return ['bad', `missing since ${time(new Date(node.missing))}`];
   if (!node.ok) return ['bad', 'unreachable'];
   if (node.disk_error) return ['bad', 'read-only'];
+  if (health?.slow_stores?.includes(node.node)) return ['warn', 'slow disk'];
   if (!node.on_ring) return ['warn', 'joining or leaving'];
   return node.damaged > 0 ? ['warn', counted(node.damaged, 'damaged region')] : ['ok', 'up'];
 }
@@ -21,7 +22,7 @@ const RANKS = ['bad', 'warn', 'ok'];
 function all(nodes, health) {
   const missing = (health?.missing_nodes ?? []).map(({ node, since }) => ({ node, missing: since }));
   return [...missing, ...nodes.filter(({ node }) => !missing.some((one) => one.node === node))]
-    .map((node) => ({ ...node, state: stateOf(node) }))
+    .map((node) => ({ ...node, state: stateOf(node, health) }))
     .sort((one, other) => RANKS.indexOf(one.state[0]) - RANKS.indexOf(other.state[0]));
 }
 

@@ -60,6 +60,7 @@ abstract class FakeStatus extends AbstractRingoClient {
   volatile List<NodeReport<LoadReport>> load = List.of();
   volatile int loadSpans;
   volatile List<ClusterHealth.MemberReport> health = List.of();
+  volatile Outage outage = Outage.NONE;
 
   void reset() {
     scrubs.set(0);
@@ -205,7 +206,7 @@ abstract class FakeStatus extends AbstractRingoClient {
             0,
             List.of(),
             List.of());
-    return done(ClusterHealth.of(health, List.of(), chunks, Outage.NONE, MetadataHealth.UNKNOWN));
+    return done(ClusterHealth.of(health, List.of(), chunks, outage, MetadataHealth.UNKNOWN));
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.store.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
@@ -113,7 +114,7 @@ final class StatusTest {
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(
             "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
-                + "'nodes':1,'unreachable':[],'missing_nodes':[],'retired_stores':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
+                + "'nodes':1,'unreachable':[],'missing_nodes':[],'retired_stores':[],'slow_stores':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
                 + "'unavailable':0,'single_copy':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
                 + "'damaged':0,'repaired':5,'differing':0,'quarantined':0,'read_only_nodes':[],"
                 + "'moving':[{'id':'"
@@ -129,6 +130,30 @@ final class StatusTest {
             "ringo_cluster_index_pending_replicas 2.0",
             "ringo_cluster_rebuild_remaining_seconds 25.0");
     assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
+  }
+
+  @Test
+  void aStoreIsNamedWhileItIsSlow() {
+    gateway.ringo.outage =
+        new Outage(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(A));
+    try {
+      assertThat(gateway.get("/mon/ring/health").text())
+          .contains("\"slow_stores\":[\"" + A + "\"]");
+      assertThat(gateway.get("/metrics").text())
+          .contains("ringo_cluster_store_slow{node=\"" + A + "\"} 1.0");
+    } finally {
+      gateway.ringo.outage = Outage.NONE;
+    }
+    assertThat(gateway.get("/metrics").text()).doesNotContain("ringo_cluster_store_slow{");
   }
 
   @Test

@@ -104,6 +104,7 @@ final class RemovalSafetyTest {
             0,
             List.of(),
             List.of(),
+            List.of(),
             List.of());
     assertThat(down()).contains("last writes: prices");
   }
