@@ -20,14 +20,17 @@ final class Compaction {
 
   private Compaction() {}
 
-  /** Finds the events to keep. Reads the file only if there are any, as the committer waits. */
-  static Compaction of(FileChannel file, long end, long deletedTo, long highest)
+  /**
+   * Finds the events to keep between two offsets. Reads the file only if there are any, as the
+   * committer waits.
+   */
+  static Compaction of(FileChannel file, long start, long end, long deletedTo, long highest)
       throws IOException {
     Compaction compaction = new Compaction();
     if (deletedTo >= highest) {
       return compaction;
     }
-    for (EventReader events = new EventReader(file, DataFile.HEADER_BYTES, end); events.next(); ) {
+    for (EventReader events = new EventReader(file, start, end); events.next(); ) {
       // Damage before a frame does not matter if all events up to the frame are deleted.
       long upTo =
           events.event().isPresent()

@@ -72,6 +72,11 @@ final class DataFile {
   private volatile Optional<RecoveryPoint> recoveryPoint = Optional.empty();
 
   /**
+   * The end of the latest snapshot's events since the recovery, which a compaction need not read.
+   */
+  private volatile Optional<RecoveryPoint> snapshotEnd = Optional.empty();
+
+  /**
    * @param mayTruncate whether an incomplete trailing event is a torn write from a crash rather
    *     than corruption
    */
@@ -234,6 +239,7 @@ final class DataFile {
   /** Reads the file; returns whether it is damaged or ends with an unfinished event. */
   private boolean scan(FileChannel file) throws IOException {
     id = heads.restoreId(file);
+    snapshotEnd = Optional.empty();
     recoveryPoint = RecoveryPoint.read(directory, id, file.size());
     validEnd = recoveryOffset();
     long seen = recoveryPoint.map(RecoveryPoint::highest).orElse(0L);
@@ -286,7 +292,8 @@ final class DataFile {
   void saveRecoveryPoint(long sequenceNumber) {
     try {
       if (exists() && highest == sequenceNumber) {
-        new RecoveryPoint(id, end, highest, deletedTo).write(directory);
+        snapshotEnd = Optional.of(new RecoveryPoint(id, end, highest, deletedTo));
+        snapshotEnd.get().write(directory);
       }
     } catch (IOException e) {
       // This affects only the next startup time.
@@ -499,7 +506,12 @@ final class DataFile {
       return;
     }
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
-      Compaction compaction = Compaction.of(file, end, deletedTo, highest);
+      long start =
+          snapshotEnd
+              .filter(it -> it.id() == id && it.highest() <= deletedTo)
+              .map(RecoveryPoint::offset)
+              .orElse((long) HEADER_BYTES);
+      Compaction compaction = Compaction.of(file, start, end, deletedTo, highest);
       if (compaction.isPossible() && compaction.bytes() < end / 2) {
         close();
         replace(compaction, file);

@@ -19,13 +19,16 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Adds many events to a persistent actor's file atomically, without the commit log. A temporary
  * file receives a copy of the actor's events, of which there should be few, and then the new ones.
- * It is synced once and renamed. It has a new file id, so older commit log records do not apply to
- * it. After a crash, the journal deletes it like any temporary file.
+ * It is synced and renamed. It has a new file id, so older commit log records do not apply to it.
+ * After a crash, the journal deletes it like any temporary file.
  *
  * <p>{@link #append} and {@link #sync} block, and must not be called concurrently. The other
  * methods do not block; {@link #discard} may be called at any time, by any thread.
  */
 public final class StagedEvents {
+  /** Limits the dirty bytes, behind which an fsync of the commit log may have to wait. */
+  private static final long BYTES_PER_SYNC = 8 << 20;
+
   private final JournalFiles files;
   private final Committer committer;
   private final EventConverter converter;
@@ -44,6 +47,7 @@ public final class StagedEvents {
   private boolean isDiscarded;
   private boolean isSynced;
   private long end;
+  private long syncedEnd;
   private long highest;
   private long deletedTo;
 
@@ -86,6 +90,10 @@ public final class StagedEvents {
       write(out, entries);
     }
     write(out, encoded.trailer().frame(end));
+    if (end - syncedEnd >= BYTES_PER_SYNC) {
+      out.force(false);
+      syncedEnd = end;
+    }
   }
 
   private synchronized FileChannel channel() throws IOException {
@@ -111,7 +119,8 @@ public final class StagedEvents {
     deletedTo = base.deletedTo();
     writeHeader(out);
     try (FileChannel in = FileChannel.open(data.path(), StandardOpenOption.READ)) {
-      Compaction events = Compaction.of(in, base.offset(), base.deletedTo(), highest);
+      Compaction events =
+          Compaction.of(in, DataFile.HEADER_BYTES, base.offset(), base.deletedTo(), highest);
       if (!events.isPossible() || !events.endsWith(highest)) {
         throw new IOException(data.path() + " is damaged");
       }

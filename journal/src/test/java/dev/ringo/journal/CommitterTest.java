@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,15 +77,43 @@ final class CommitterTest {
       files.committer().write(file, List.of(event(1), event(2))).join();
       try (FileChannel unreadable =
           new FaultyChannel(FileChannel.open(file.path()), DataFile.HEADER_BYTES)) {
-        assertThatThrownBy(() -> Compaction.of(unreadable, file.end(), 1, 2))
+        assertThatThrownBy(() -> Compaction.of(unreadable, DataFile.HEADER_BYTES, file.end(), 1, 2))
             .isInstanceOf(IOException.class);
-        Compaction compaction = Compaction.of(unreadable, file.end(), 2, 2);
+        Compaction compaction = Compaction.of(unreadable, DataFile.HEADER_BYTES, file.end(), 2, 2);
         assertThat(compaction.isPossible()).isTrue();
         assertThat(compaction.bytes()).isZero();
       }
       files.committer().delete(file, Long.MAX_VALUE).join();
       assertThat(file.end()).isLessThan(1_000);
       assertThat(numbersIn(file.path())).isEmpty();
+    }
+  }
+
+  @Test
+  void theEventsInASnapshotAreNotReadWhenTheyAreDeleted() throws IOException {
+    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS));
+        Recording reads = new Recording()) {
+      DataFile file = files.of("id");
+      files
+          .committer()
+          .write(file, LongStream.rangeClosed(1, 40).mapToObj(CommitterTest::event).toList())
+          .join();
+      files.committer().run(() -> file.saveRecoveryPoint(40)).join();
+      files.committer().write(file, List.of(event(41))).join();
+      reads.enable("jdk.FileRead").withoutThreshold();
+      reads.start();
+      files.committer().delete(file, 40).join();
+      reads.dump(directory.resolve("reads.jfr"));
+      assertThat(numbersIn(file.path())).containsExactly(41L);
+      assertThat(
+              RecordingFile.readAllEvents(directory.resolve("reads.jfr")).stream()
+                  .filter(
+                      it ->
+                          it.hasField("bytesRead")
+                              && file.path().toString().equals(it.getString("path")))
+                  .mapToLong(it -> it.getLong("bytesRead"))
+                  .sum())
+          .isBetween(100_000L, 1_000_000L);
     }
   }
 

@@ -197,8 +197,12 @@ final class DataFileRepairTest {
       Arrays.fill(damaged, (int) second - 30, (int) second - 10, (byte) 0);
       Files.write(data, damaged);
       try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
-        assertThat(Compaction.of(file, damaged.length, 1, EVENTS).isPossible()).isFalse();
-        assertThat(Compaction.of(file, damaged.length, 3, EVENTS).isPossible()).isTrue();
+        assertThat(
+                Compaction.of(file, DataFile.HEADER_BYTES, damaged.length, 1, EVENTS).isPossible())
+            .isFalse();
+        assertThat(
+                Compaction.of(file, DataFile.HEADER_BYTES, damaged.length, 3, EVENTS).isPossible())
+            .isTrue();
       }
 
       files.committer().delete(files.of(WrittenEvents.ID), Long.MAX_VALUE).join();

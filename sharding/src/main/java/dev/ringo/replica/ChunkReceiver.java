@@ -34,8 +34,12 @@ public final class ChunkReceiver {
   /** The indexes of these chunks may use 1/4 of the node's replica memory. */
   private static final int MEMORY_SHARE = 4;
 
-  /** Limits the files that are replayed concurrently, because Akka's replay has no backpressure. */
-  private static final long MAX_REPLAY_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  /**
+   * Limits the files that are replayed concurrently, because Akka's replay has no backpressure, and
+   * takeovers need some of the journal's four threads.
+   */
+  private static final long MAX_REPLAY_BYTES =
+      Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4);
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkReceiver.class);
 
