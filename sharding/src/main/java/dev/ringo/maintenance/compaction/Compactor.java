@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link BucketCompaction} for each bucket with replicas on this node, on one thread that
- * pauses for as long as it has worked. Other domains are never read.
+ * pauses for as long as it has worked, unless the node is nearly full. Other domains are never
+ * read.
  */
 public final class Compactor {
   private static final String NAME = "ringo-compactor";
@@ -190,7 +191,8 @@ public final class Compactor {
             bucket.ledger().save();
           }
         });
-    return busy.isEmpty() ? urgentRule.pollInterval() : Duration.ofNanos(System.nanoTime() - start);
+    long pause = isNearlyFull() ? 0 : System.nanoTime() - start;
+    return busy.isEmpty() ? urgentRule.pollInterval() : Duration.ofNanos(pause);
   }
 
   private void handleChanges() {

@@ -51,6 +51,9 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
   private static final long MAX_CLEANING_BURST = 32 * CLEANED_BYTES_PER_TICK;
   private static final long MAX_SCRUB_INTERVAL = 600_000;
 
+  /** The number of replicas by which the backlog may grow before the pauses end. */
+  static final int MAX_BACKLOG_GROWTH = 8;
+
   private final IndexedNode node;
   private final IndexStorage storage;
   private final LsmIndex index;
@@ -68,6 +71,9 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
   private long cleaningBudget = MAX_CLEANING_BURST;
   private boolean isCleaningUrgent;
   private long nextScrub;
+
+  /** The fewest unindexed replicas since {@link #START_GRACE}. */
+  private long lowestBacklog;
 
   /** Starts at random, so that a node that restarts often still scrubs every segment. */
   private long scrubTurn = ThreadLocalRandom.current().nextInt();
@@ -151,6 +157,13 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
       due = needsFlush ? Math.min(due, flushedAt + FLUSH_INTERVAL) : due;
     }
     return isBusy ? 0 : Math.max(0, due - now);
+  }
+
+  /** Returns the pause after a step: as long as it took, unless indexing is falling behind. */
+  long pauseAfter(long start, long end) {
+    long backlog = coverage.pendingCount();
+    lowestBacklog = start < START_GRACE ? backlog : Math.min(lowestBacklog, backlog);
+    return backlog > lowestBacklog + MAX_BACKLOG_GROWTH ? 0 : Math.min(end - start, TICK);
   }
 
   private void tick(long now) {

@@ -112,6 +112,8 @@ public final class NodeKeyIndex implements SealedKeyIndex {
       if (delay <= 0) {
         try {
           delay = index.step(now);
+          long end = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+          resumeAt = end + index.pauseAfter(now, end);
           backoff = MIN_BACKOFF_MILLIS;
         } catch (RuntimeException e) {
           LOG.warn("The key index cannot be updated; retrying in {} ms: {}", backoff, e.toString());

@@ -475,4 +475,19 @@ class KeyIndexTest {
     }
     assertThat(service.purge(DOMAIN, bytes(SECRET))).isCompletedExceptionally();
   }
+
+  @Test
+  void indexingPausesUnlessItsBacklogGrows() throws IOException {
+    int atStart = 2 * KeyIndexWriter.MAX_BACKLOG_GROWTH;
+    for (int chunk = 0; chunk < atStart; chunk++) {
+      publish(chunk, 1, entry("a", "1"));
+    }
+    assertThat(index.pauseAfter(0, 30)).isEqualTo(30);
+    runFor(20);
+    for (int added = 0; added <= KeyIndexWriter.MAX_BACKLOG_GROWTH; added++) {
+      assertThat(index.pauseAfter(now, now + 30)).isEqualTo(30);
+      publish(atStart + added, 1, entry("a", "1"));
+    }
+    assertThat(index.pauseAfter(now, now + 30)).isZero();
+  }
 }
