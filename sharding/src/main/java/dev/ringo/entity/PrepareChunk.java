@@ -5,10 +5,7 @@ import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
 
-/**
- * A request from the owner of a full chunk that only starts the owner of the next one, and shows
- * that it responds.
- */
+/** A request that only starts a chunk's owner, and shows that it responds. */
 record PrepareChunk(long request, ChunkId chunk, ActorRef<PrepareReply> replyTo)
     implements OwnerMessage.ForChunk, ControlMessage {
 

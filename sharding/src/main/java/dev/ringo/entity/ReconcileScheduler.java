@@ -9,6 +9,7 @@ import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
@@ -22,6 +23,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
+import dev.ringo.rpc.DataTransport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -35,6 +37,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Wakes the owners of chunks whose replicas are missing, misplaced or out of sync, because clients
@@ -42,7 +45,7 @@ import java.util.stream.Collectors;
  * domain or the cluster changes. The {@link WakeRule} decides whether to wake its owner, and the
  * {@link ReconcileQueue} when.
  *
- * <p>Runs on its own thread, and does no I/O.
+ * <p>Runs on its own thread, and does no disk I/O.
  */
 public final class ReconcileScheduler {
 
@@ -58,11 +61,14 @@ public final class ReconcileScheduler {
   /** Moves beyond the owners' permits that are woken ahead, so that no permit stays unused. */
   private static final int MOVES_AHEAD = 3;
 
+  /** How long an owner that does not start delays the next one. */
+  static final Duration START_TIMEOUT = Duration.ofMillis(200);
+
   /** The state of the cluster; all replicas are examined when it changes. */
   private record ClusterState(
       Membership membership,
       List<String> missing,
-      Set<StoreId> starting,
+      Set<StoreId> inTransition,
       long forgetVersion,
       long countsVersion,
       boolean isInMinority,
@@ -72,12 +78,13 @@ public final class ReconcileScheduler {
   private record FirstReport(long time, Epoch promised) {}
 
   private final LocalReplicaInventory local;
+  private final DataTransport transport;
   private final ClusterView view;
   private final NodeId self;
   private final Catalog catalog;
   private final Expiry expiry;
   private final OwnerSettings settings;
-  private final Consumer<Reconcile> owners;
+  private final Consumer<OwnerMessage.ForChunk> owners;
   private final ReconcileQueue queue;
   private final StoreHealth store;
   private final long originNanos = System.nanoTime();
@@ -113,8 +120,9 @@ public final class ReconcileScheduler {
       LocalReplicaInventory local,
       Dependents.Search search,
       OwnerSettings settings,
-      Consumer<Reconcile> owners) {
+      Consumer<OwnerMessage.ForChunk> owners) {
     this.local = local;
+    this.transport = member.transport();
     this.view = member.view();
     this.self = view.self().orElseThrow().id();
     this.catalog = member.catalog();
@@ -136,7 +144,7 @@ public final class ReconcileScheduler {
       LocalReplicaInventory local,
       Dependents.Search search,
       OwnerSettings settings,
-      Consumer<Reconcile> owners) {
+      Consumer<OwnerMessage.ForChunk> owners) {
     ReconcileScheduler scheduler = new ReconcileScheduler(member, local, search, settings, owners);
     scheduler.local.subscribe(scheduler::onChange);
     scheduler.catalog.states().subscribe(scheduler::onChange);
@@ -172,7 +180,7 @@ public final class ReconcileScheduler {
         new ClusterState(
             view.membership(),
             view.missing(),
-            startingStores(),
+            Stream.concat(startingStores().stream(), stoppingStores()).collect(Collectors.toSet()),
             view.image().forgottenStores().size(),
             catalog.countsVersion(),
             view.isInMinority(),
@@ -189,6 +197,14 @@ public final class ReconcileScheduler {
 
     stats = new ReconcileStats(examined + expiry.examined(), woken, queue.size());
     return Duration.ofNanos(Math.min(Math.min(nextBatch, nextPass), queue.nextDue()) - now());
+  }
+
+  /** Omits a node that has left the ring, because it may be waiting for its replicas to move. */
+  private Stream<StoreId> stoppingStores() {
+    return view.image().stores().stream()
+        .filter(it -> it.state() == StoreRegistration.State.STOPPING)
+        .map(StoreRegistration::store)
+        .filter(it -> view.membership().ring().hosts().containsKey(it.node()));
   }
 
   private Set<StoreId> startingStores() {
@@ -218,7 +234,7 @@ public final class ReconcileScheduler {
             state.membership(),
             settings.reconciliation(),
             replica -> view.absence(replica.node(), replica.store()),
-            state.starting(),
+            state.inTransition(),
             state.mayRebalance(),
             catalog::replicaCount);
     // If the pass fails, the next run repeats it.
@@ -352,7 +368,10 @@ public final class ReconcileScheduler {
     for (ChunkId chunk : due) {
       // Appends and timeouts can end a need without an event.
       if (examine(chunk)) {
-        woken += before.contains(chunk) ? 0 : 1;
+        if (!before.contains(chunk)) {
+          woken++;
+          awaitOwner(chunk);
+        }
         Reconcile report = reportOf(chunk);
         suspects.replace(
             chunk, Optional.empty(), Optional.of(new FirstReport(now(), report.promised())));
@@ -361,6 +380,20 @@ public final class ReconcileScheduler {
         wakeUp.release();
       }
     }
+  }
+
+  /**
+   * Starts owners one by one: the coordinator allocates their shards in turn with those that
+   * clients wait for.
+   */
+  private void awaitOwner(ChunkId chunk) {
+    transport
+        .<PrepareChunk.PrepareReply>awaitReply(
+            replyTo -> owners.accept(new PrepareChunk(0, chunk, replyTo)), START_TIMEOUT)
+        .toCompletableFuture()
+        .exceptionally(timeout -> null)
+        .completeOnTimeout(null, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private Reconcile reportOf(ChunkId chunk) {

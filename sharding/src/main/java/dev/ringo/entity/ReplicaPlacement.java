@@ -217,7 +217,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean mayMoveTo(NodeId node) {
-    boolean isDue = view.isSettled() || isAnyLeaving();
+    boolean isDue = (view.isSettled() && view.membership().isResponsive(node)) || isAnyLeaving();
     awaitsPing = isDue && !connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
     boolean mayBegin =
         isDue && !awaitsPing && moves.acquireOrQueue(id, 1, maxMoves, now(), wakeOwner);

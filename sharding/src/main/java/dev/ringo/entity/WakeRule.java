@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * Pure.
  *
  * @param absence how long the store of a replica has been absent; zero if it is a member
- * @param starting the absent stores that may be starting together with this node
+ * @param inTransition the stores that may be starting together with this node, and those on the
+ *     ring that are about to stop
  * @param mayRebalance whether fully replicated chunks may move between nodes that are not leaving
  * @param replicaCount the number of replicas that a chunk should have
  */
@@ -34,7 +35,7 @@ record WakeRule(
     Membership membership,
     OwnerSettings.Reconciliation settings,
     Function<ReplicaId, Duration> absence,
-    Set<StoreId> starting,
+    Set<StoreId> inTransition,
     boolean mayRebalance,
     ToIntFunction<ChunkInfo> replicaCount) {
 
@@ -101,13 +102,10 @@ record WakeRule(
     };
   }
 
-  /**
-   * Whether an owner would exclude or replace a replica only because the cluster stops or starts.
-   */
+  /** Whether an owner would exclude or replace a replica only because nodes stop or start. */
   private boolean mustWait(ChunkState state) {
-    return absent(state)
-        .anyMatch(
-            it -> starting.contains(it.storeId()) || absence.apply(it).compareTo(GRACE_PERIOD) < 0);
+    return state.replicas().stream().anyMatch(it -> inTransition.contains(it.storeId()))
+        || absent(state).anyMatch(it -> absence.apply(it).compareTo(GRACE_PERIOD) < 0);
   }
 
   private Optional<Need> placementNeedOf(
@@ -131,7 +129,7 @@ record WakeRule(
     boolean isEndangered = ReplicaPlan.isEndangered(replicas.size() - present, replicas.size());
     long awaited = isEndangered ? 0 : absent(state).filter(restarting::contains).count();
     boolean isMove = present + awaited >= count;
-    boolean mayCopy = !isMove || mayRebalance || replicas.stream().anyMatch(this::isLeaving);
+    boolean isOptional = isMove && replicas.stream().noneMatch(this::isLeaving);
     Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
     return new ReplicaPlan(
             new ReplicaPlan.Current(
@@ -144,8 +142,14 @@ record WakeRule(
         .filter(
             step ->
                 !(step instanceof ReplicaPlan.AddLearner add)
-                    || (mayCopy && membership.reachable().contains(add.node())))
+                    || mayCopyTo(new StoreId(add.node(), add.store()), isOptional))
         .map(step -> new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
+  }
+
+  private boolean mayCopyTo(StoreId target, boolean isOptional) {
+    return isOptional
+        ? mayRebalance && membership.isResponsive(target.node())
+        : membership.reaches(target) && !inTransition.contains(target);
   }
 
   /** Whether a replica is the survivor that the ring prefers, usually on the owner's node. */

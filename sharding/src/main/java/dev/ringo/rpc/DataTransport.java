@@ -116,7 +116,8 @@ public final class DataTransport implements Extension {
     return awaitReply(replyTo -> tellBulk(to, request.apply(replyTo)), timeout);
   }
 
-  private <A> CompletionStage<A> awaitReply(Consumer<ActorRef<A>> send, Duration timeout) {
+  /** Like {@link #ask}, for a request that the caller sends itself. */
+  public <A> CompletionStage<A> awaitReply(Consumer<ActorRef<A>> send, Duration timeout) {
     // Akka only provides the actor that waits for the reply.
     return AskPattern.<Done, A>ask(
         system.ignoreRef(),

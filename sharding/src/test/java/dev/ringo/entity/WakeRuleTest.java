@@ -79,7 +79,7 @@ final class WakeRuleTest {
         .map(Need::role);
   }
 
-  private static Membership membership(int nodes) {
+  private static Membership membership(int nodes, NodeId... demoted) {
     Map<NodeId, String> hosts = new HashMap<>();
     Map<NodeId, Long> stores = new HashMap<>();
     for (int i = 1; i <= nodes; i++) {
@@ -87,12 +87,22 @@ final class WakeRuleTest {
       stores.put(node(i), STORE);
     }
     return new Membership(
-        Ring.of(hosts, 8), Map.of(), hosts, stores, Set.of(), hosts.keySet(), true);
+        Ring.ofProfiles(Ring.of(hosts, 8).profiles(), Set.of(demoted), 8),
+        Map.of(),
+        hosts,
+        stores,
+        Set.of(),
+        hosts.keySet(),
+        true);
   }
 
   private static WakeRule rule(
       int nodes, int absentSeconds, boolean mayRebalance, int... starting) {
-    Membership membership = membership(nodes);
+    return rule(membership(nodes), absentSeconds, mayRebalance, starting);
+  }
+
+  private static WakeRule rule(
+      Membership membership, int absentSeconds, boolean mayRebalance, int... starting) {
     Predicate<ReplicaId> isDead = replica -> !membership.stores().containsKey(replica.node());
     return new WakeRule(
         membership,
@@ -211,5 +221,17 @@ final class WakeRuleTest {
     assertThat(roleOf(ChunkState.ofNew(CHUNK, EPOCH, state(1, 2, 3).inSync())))
         .contains(Role.BACKUP);
     assertThat(roleOf(state(2, 3))).contains(Role.BACKUP);
+  }
+
+  @Test
+  void aSlowNodeGetsRepairsButNoMoves() {
+    assertThat(needs(3, rule(membership(4, node(4)), 0, true))).isEmpty();
+    assertThat(needs(2, rule(membership(3, node(3)), 0, true))).hasSize(CHUNKS);
+  }
+
+  @Test
+  void noRepairStartsFromOrToANodeThatIsAboutToStop() {
+    assertThat(needs(2, rule(3, 0, true, 1))).isEmpty();
+    assertThat(needs(2, rule(3, 0, true, 3))).isEmpty();
   }
 }
