@@ -62,6 +62,7 @@ public final class RootRecorder {
   private DomainName table = BuiltInTables.ROOTS;
 
   private Map<NodeId, String> hosts = Map.of();
+  private Set<NodeId> demoted = Set.of();
 
   private RootRecorder(MemberServices member, LocalReplicaInventory local, ClosedRoots roots) {
     this.member = member;
@@ -89,7 +90,8 @@ public final class RootRecorder {
       table = currentTable;
       pending.scheduleAll(System.nanoTime());
     }
-    if (!ring.hosts().equals(hosts)) {
+    if (!ring.hosts().equals(hosts) || !ring.demoted().equals(demoted)) {
+      demoted = ring.demoted();
       hosts = ring.hosts();
       changed.addAll(replicas.ofDomains().keySet());
       // Returning nodes may bring the roots of their own logs.
