@@ -60,9 +60,10 @@ public final class ChildProtocol {
    * The reply to {@link EntriesMissing}: names the replica to catch up from.
    *
    * @param liveUpTo see {@link Ownership#liveUpTo}
+   * @param isNeeded see {@link Ownership#isNeeded}
    */
-  public record FetchEntries(ReplicaTracker.Source source, long from, long liveUpTo)
-      implements Command {
+  public record FetchEntries(
+      ReplicaTracker.Source source, long from, long liveUpTo, boolean isNeeded) implements Command {
     @Override
     public void applyTo(Child child) {
       child.replicator().liveUpTo(liveUpTo);

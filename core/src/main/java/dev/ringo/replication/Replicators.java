@@ -91,7 +91,9 @@ public abstract class Replicators implements Ownership.Effects {
       // Sources are chosen round-robin, so only an admitted fetch may choose one.
       if (ownership.hasSource(replica(), from) && admitFetch(from)) {
         ReplicaTracker.Source source = ownership.source(replica(), from).orElseThrow();
-        send(new FetchEntries(source, from, ownership.liveUpTo(replica())));
+        send(
+            new FetchEntries(
+                source, from, ownership.liveUpTo(replica()), ownership.isNeeded(replica())));
       }
     }
   }

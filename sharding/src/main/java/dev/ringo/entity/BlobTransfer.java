@@ -205,7 +205,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     List<NodeId> sources = new ArrayList<>(nodes);
     sources.add(0, task.holder());
     BlobHost.Pull pull =
-        new BlobHost.Pull(chunk(), List.copyOf(alsoIn), task.value(), sources, true, onPulled);
+        new BlobHost.Pull(
+            chunk(), List.copyOf(alsoIn), task.value(), sources, true, false, onPulled);
     // On the connection of the pushed blocks, so that it does not overtake them.
     hosts.hostOn(node).ifPresent(host -> transport.tellBulk(host, pull));
   }

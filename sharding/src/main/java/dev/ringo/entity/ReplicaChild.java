@@ -282,7 +282,14 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
         source.node(),
         ReplicaReader.NAME,
         new ReplicaReader.Fetch(
-            source, chunk, from, fetch.source().upTo(), fetch.liveUpTo(), from, fetchAdapter));
+            source,
+            chunk,
+            from,
+            fetch.source().upTo(),
+            fetch.liveUpTo(),
+            from,
+            !fetch.isNeeded(),
+            fetchAdapter));
   }
 
   @Override

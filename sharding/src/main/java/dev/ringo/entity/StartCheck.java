@@ -2,7 +2,6 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
@@ -79,7 +78,7 @@ public final class StartCheck {
         member.system(),
         Behaviors.<Compare>receiveMessage(check::reply),
         NAME,
-        DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+        BackgroundTask.DISPATCHER);
     BackgroundTask.repeat(member.system(), NAME, INTERVAL, check::check);
   }
 

@@ -115,7 +115,12 @@ public final class MissingBlobs {
           && (since == null || now - since > RETRY_INTERVAL.toNanos())
           && (!isCatchUp || isAdmitted(value, isExempt, now))) {
         pulling.put(value.name(), now);
-        blobs.get().host().tell(new BlobHost.Pull(chunk, List.of(), value, nodes, false, onPulled));
+        blobs
+            .get()
+            .host()
+            .tell(
+                new BlobHost.Pull(
+                    chunk, List.of(), value, nodes, false, isCatchUp && !isExempt, onPulled));
       }
     }
     return true;

@@ -5,6 +5,7 @@ import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
@@ -65,7 +66,7 @@ public record NodeResources(
         .deleteDerivedFiles(system, id)
         .thenRunAsync(
             () -> eraseEntries(system, info.get(), id),
-            system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));
+            system.dispatchers().lookup(BackgroundTask.DISPATCHER));
   }
 
   private void eraseEntries(ActorSystem<?> system, ChunkInfo info, String id) {
@@ -89,6 +90,6 @@ public record NodeResources(
   private CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
     return CompletableFuture.runAsync(
         () -> blobs.filter(local -> !isTable).ifPresent(local -> local.files().erase(chunk)),
-        system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));
+        system.dispatchers().lookup(BackgroundTask.DISPATCHER));
   }
 }

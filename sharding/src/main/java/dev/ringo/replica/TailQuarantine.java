@@ -12,9 +12,9 @@ import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.ErasedKeys;
-import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
@@ -91,7 +91,7 @@ public final class TailQuarantine {
     saved = result;
     system
         .dispatchers()
-        .lookup(NodeStore.BLOB_DISPATCHER)
+        .lookup(BlobHost.DISK)
         .execute(
             () -> {
               try {

@@ -52,4 +52,9 @@ public final class FakeMetadata implements HostMetadata {
   public int highestReplicaCount(ChunkInfo chunk) {
     return 0;
   }
+
+  @Override
+  public boolean hasSuccessor(ChunkInfo chunk) {
+    return states.containsKey(chunk.at(chunk.number() + 1).id());
+  }
 }

@@ -177,6 +177,8 @@ final class MissingBlobsTest extends ReplicaOnDisk {
                     FakeMetadata.active(
                         threeReplicas, EPOCH, Collections.nCopies(inSync, REPLICA))));
 
-    assertThat(requests.getAllReceived()).hasSize(pulls);
+    assertThat(requests.getAllReceived())
+        .hasSize(pulls)
+        .allMatch(it -> ((BlobHost.Pull) it).isBackground() == (pulls < batches.size()));
   }
 }

@@ -2,7 +2,6 @@ package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -15,6 +14,7 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.proof.ProvenEntry;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ReplicaId;
@@ -136,7 +136,7 @@ final class ChunkProver {
                                 new ChunkProver(member, local, context)::onProve)))
                 .onFailure(SupervisorStrategy.restart()),
             NAME,
-            DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+            BackgroundTask.DISPATCHER);
   }
 
   private Behavior<Prove> onProve(Prove request) {

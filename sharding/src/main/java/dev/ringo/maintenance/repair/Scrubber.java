@@ -2,7 +2,6 @@ package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -247,7 +246,7 @@ public final class Scrubber {
         member.system(),
         Behaviors.<Command>receiveMessage(scrubber::handle),
         NAME,
-        DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+        BackgroundTask.DISPATCHER);
     BackgroundTask.repeat(member.system(), NAME, POLL_INTERVAL, scrubber::scrubNext);
   }
 

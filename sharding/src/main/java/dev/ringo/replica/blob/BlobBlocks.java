@@ -155,7 +155,14 @@ final class BlobBlocks {
                 host.get(),
                 replyTo ->
                     new ReadBlock(
-                        pull.chunk(), pull.alsoIn(), value.name(), from, length, block, replyTo),
+                        pull.chunk(),
+                        pull.alsoIn(),
+                        value.name(),
+                        from,
+                        length,
+                        block,
+                        pull.isBackground(),
+                        replyTo),
                 timeout.multipliedBy(MAX_TIMEOUTS))
             .toCompletableFuture()
             .copy();

@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataMessage;
@@ -68,6 +69,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
    * Asks for some bytes of a blob, a block at most.
    *
    * @param alsoIn other chunks of the domain whose replicas may have the blob
+   * @param isBackground whether no client waits for it
    */
   public record ReadBlock(
       ChunkId chunk,
@@ -76,6 +78,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       long from,
       int length,
       long request,
+      boolean isBackground,
       ActorRef<BlockRead> replyTo)
       implements Command, DataMessage {}
 
@@ -109,7 +112,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
    * @param alsoIn other chunks of the domain, {@link #MAX_CHUNKS} at most, whose replicas may have
    *     the blob
    * @param from nodes that may have it, to be asked before all others
-   * @param forPut whether a client's put waits for it
+   * @param forPut whether a client's put sends it ahead of its entry
+   * @param isBackground whether no client waits for it
    */
   public record Pull(
       ChunkId chunk,
@@ -117,6 +121,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       BlobRef value,
       List<NodeId> from,
       boolean forPut,
+      boolean isBackground,
       ActorRef<Pulled> replyTo)
       implements Command, DataMessage {}
 
@@ -185,6 +190,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-pull", true));
 
   private static final int READERS = 4;
+  private static final int BACKGROUND_READERS = 2;
   private static final int MAX_REQUESTERS = 100;
   private static final int MAX_CHECKS = 100;
   private static final int MAX_RECENT_PUTS = 1_000;
@@ -201,6 +207,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final BlobNodes nodes;
   private final OrphanBlobCleaner cleaner;
   private final ActorRef<ReadBlock> readers;
+  private final ActorRef<ReadBlock> backgroundReaders;
   private final ActorRef<Check> checker;
   private final PullQueue pulls;
   private final ReplicationThrottle throttle;
@@ -233,14 +240,14 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.cleaner = cleaner;
     this.throttle = throttle;
     disk = context.getSystem().dispatchers().lookup(DISK);
-    readers =
+    Behavior<ReadBlock> reader =
+        Behaviors.<ReadBlock>supervise(Behaviors.receiveMessage(this::read))
+            .onFailure(SupervisorStrategy.resume());
+    readers = context.spawn(Routers.pool(READERS, reader).withRouteeProps(DISK), "readers");
+    backgroundReaders =
         context.spawn(
-            Routers.pool(
-                    READERS,
-                    Behaviors.<ReadBlock>supervise(Behaviors.receiveMessage(this::read))
-                        .onFailure(SupervisorStrategy.resume()))
-                .withRouteeProps(DISK),
-            "readers");
+            Routers.pool(BACKGROUND_READERS, reader).withRouteeProps(BackgroundTask.DISPATCHER),
+            "background");
     onRepaired = context.messageAdapter(Pulled.class, Repaired::new);
     ActorRef<Command> host = context.getSelf();
     checker =
@@ -249,7 +256,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
                     Behaviors.receiveMessage(check -> BlobHost.check(files, check, host)))
                 .onFailure(SupervisorStrategy.resume()),
             "checker",
-            DISK);
+            BackgroundTask.DISPATCHER);
     context.getSelf().tell(Tick.INSTANCE);
   }
 
@@ -293,7 +300,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   }
 
   private Behavior<Command> onReadBlock(ReadBlock request) {
-    readers.tell(request);
+    (request.isBackground() ? backgroundReaders : readers).tell(request);
     return this;
   }
 
@@ -416,6 +423,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             pull.value(),
             pull.from(),
             pull.forPut(),
+            pull.isBackground(),
             pull.replyTo());
   }
 
@@ -485,7 +493,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       completeCheck(check, State.DAMAGED);
       return this;
     }
-    return onPull(new Pull(check.chunk(), List.of(), check.value(), List.of(), false, onRepaired));
+    return onPull(
+        new Pull(check.chunk(), List.of(), check.value(), List.of(), false, true, onRepaired));
   }
 
   private Behavior<Command> onRepaired(Repaired repaired) {
@@ -519,7 +528,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private Behavior<Command> onTick() {
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(() -> cleaner.clean(files, Instant.now()), disk),
+            CompletableFuture.runAsync(
+                () -> cleaner.clean(files, Instant.now()),
+                getContext().getSystem().dispatchers().lookup(BackgroundTask.DISPATCHER)),
             (done, failure) -> CleanupFinished.INSTANCE);
     return this;
   }

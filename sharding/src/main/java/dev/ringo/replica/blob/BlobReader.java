@@ -62,7 +62,8 @@ public record BlobReader(DataTransport transport, BlobNodes nodes) {
         transport,
         nodes,
         REPLY_TIMEOUT,
-        new BlobHost.Pull(chunk, List.of(), value, first, false, transport.system().ignoreRef()),
+        new BlobHost.Pull(
+            chunk, List.of(), value, first, false, false, transport.system().ignoreRef()),
         (node, invalidReply) -> isDamaged(invalidReply, hasReplica.test(node)));
   }
 

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The queue of blobs that a node pulls. Of the pulls in flight, some are reserved for puts, and one
- * for replicas that catch up. Not thread-safe.
+ * The queue of blobs that a node pulls. Of the pulls in flight, some are reserved for those that a
+ * client waits for, and one for replicas that catch up. Not thread-safe.
  */
 final class PullQueue {
 
-  private static final int RESERVED_FOR_PUTS = 2;
+  private static final int RESERVED_FOR_CLIENTS = 2;
   private static final int RESERVED_FOR_OTHERS = 1;
   private static final int MAX_WAITING = 1_000;
   private static final int MAX_REQUESTERS = 100;
@@ -30,7 +30,7 @@ final class PullQueue {
   static final class PendingPull {
     final Pull pull;
     final Set<ActorRef<Pulled>> requesters = new LinkedHashSet<>();
-    private boolean isForPut;
+    private boolean isForClient;
 
     /** The pull in flight; null while queued. */
     BlobPull running;
@@ -47,7 +47,7 @@ final class PullQueue {
   private final Map<Key, PendingPull> pending = new HashMap<>();
   private final Deque<PendingPull> waiting = new ArrayDeque<>();
   private int inFlight;
-  private int inFlightForPuts;
+  private int inFlightForClients;
 
   PullQueue(int parallelism) {
     this.parallelism = parallelism;
@@ -69,7 +69,7 @@ final class PullQueue {
       pending.put(key, value);
       waiting.addLast(value);
     }
-    value.isForPut |= pull.forPut() && value.running == null;
+    value.isForClient |= !pull.isBackground() && value.running == null;
     return value.requesters.contains(pull.replyTo())
         || (value.requesters.size() < MAX_REQUESTERS && value.requesters.add(pull.replyTo()));
   }
@@ -79,19 +79,19 @@ final class PullQueue {
     for (Iterator<PendingPull> all = waiting.iterator();
         inFlight < parallelism && all.hasNext(); ) {
       PendingPull next = all.next();
-      if (hasFreeSlot(next.isForPut) && !isInFlightForAnother(next.pull)) {
+      if (hasFreeSlot(next.isForClient) && !isInFlightForAnother(next.pull)) {
         all.remove();
         inFlight++;
-        inFlightForPuts += next.isForPut ? 1 : 0;
+        inFlightForClients += next.isForClient ? 1 : 0;
         return Optional.of(next);
       }
     }
     return Optional.empty();
   }
 
-  private boolean hasFreeSlot(boolean forPut) {
-    int reserved = forPut ? RESERVED_FOR_OTHERS : RESERVED_FOR_PUTS;
-    int same = forPut ? inFlightForPuts : inFlight - inFlightForPuts;
+  private boolean hasFreeSlot(boolean forClient) {
+    int reserved = forClient ? RESERVED_FOR_OTHERS : RESERVED_FOR_CLIENTS;
+    int same = forClient ? inFlightForClients : inFlight - inFlightForClients;
     return same < Math.max(1, parallelism - reserved);
   }
 
@@ -108,7 +108,7 @@ final class PullQueue {
     if (done.isPresent()) {
       pending.remove(new Key(chunk, name));
       inFlight--;
-      inFlightForPuts -= done.get().isForPut ? 1 : 0;
+      inFlightForClients -= done.get().isForClient ? 1 : 0;
     }
     return done;
   }

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
  * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
- * replica, so a later check passes. Checks run one at a time, in the background. Thread-safe.
+ * replica, so a later check passes. Checks run one at a time, on a thread that pauses between pages
+ * for as long as it has worked. Thread-safe.
  */
 final class DropCheck {
 
@@ -42,6 +43,7 @@ final class DropCheck {
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   /** Further requests are ignored. Owners repeat them when the node reports its replicas. */
   private static final int MAX_PENDING = 1024;
@@ -142,6 +144,7 @@ final class DropCheck {
     }
     long last = remaining.log().commonWith(replica.log());
     for (long next = 1; next <= last; ) {
+      long start = System.nanoTime();
       List<Batch> batches = fetch(chunk, remaining.holders(), next, last);
       if (batches.isEmpty() && !isDamagedHere(replica, next++)) {
         return false;
@@ -154,6 +157,7 @@ final class DropCheck {
         }
         next = batch.last() + 1;
       }
+      LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE.toNanos()));
     }
     return true;
   }
@@ -218,6 +222,7 @@ final class DropCheck {
                     blob.startOf(block),
                     blob.lengthOf(block),
                     block,
+                    true,
                     replyTo),
             FETCH_TIMEOUT)
         .filter(it -> blob.matchesBlock(block, it.bytes()))

@@ -12,6 +12,7 @@ import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.host.ReplicaHost.Step;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
@@ -315,7 +316,7 @@ final class LocalReplicas {
         isTable(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
-    Props props = isTable(chunk) && node.store().onDisk() ? TABLE_DISPATCHER : Props.empty();
+    Props props = node.store().onDisk() ? dispatcherOf(chunk) : Props.empty();
     node.active().add(chunk);
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
@@ -324,6 +325,19 @@ final class LocalReplicas {
     if (passivated.isPresent() && !isTable(chunk)) {
       idle.onStarted(chunk);
     }
+  }
+
+  /**
+   * A sealed chunk's actor serves no requests, and replays its file after a copy or a compaction.
+   */
+  private Props dispatcherOf(ChunkId chunk) {
+    if (node.metadata()
+        .find(chunk)
+        .filter(it -> node.metadata().hasSuccessor(it.info()))
+        .isPresent()) {
+      return BackgroundTask.DISPATCHER;
+    }
+    return isTable(chunk) ? TABLE_DISPATCHER : Props.empty();
   }
 
   private void handleRecovered(Replica.Recovered replica) {

@@ -12,6 +12,7 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Hole;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
@@ -192,6 +193,7 @@ public final class ReplicaReader {
    * @param liveUpTo index up to which overwritten entries of a table are omitted; the replica must
    *     have reached it
    * @param request returned with the reply
+   * @param isBackground whether no client waits for it
    */
   public record Fetch(
       ReplicaId replica,
@@ -200,17 +202,18 @@ public final class ReplicaReader {
       long upTo,
       long liveUpTo,
       long request,
+      boolean isBackground,
       ActorRef<Fetched> replyTo)
       implements Command {
 
     /**
-     * Asks for all entries that the replica has between two indexes.
+     * Asks for all entries that the replica has between two indexes, in the background.
      *
      * @param replyTo receives only the reply to this request, so that the request needs no number
      */
     public Fetch(
         ReplicaId replica, ChunkId chunk, long from, long upTo, ActorRef<Fetched> replyTo) {
-      this(replica, chunk, from, upTo, 0, 0, replyTo);
+      this(replica, chunk, from, upTo, 0, 0, true, replyTo);
     }
   }
 
@@ -225,6 +228,8 @@ public final class ReplicaReader {
   /** The threads that may wait for a disk or sort many keys. The others serve connections, too. */
   private static final DispatcherSelector BLOCKING_DISPATCHER =
       DispatcherSelector.fromConfig("ringo.store.dispatcher");
+
+  private static final int BACKGROUND_WORKERS = 2;
 
   private final Function<ChunkId, PublishedReplica> published;
   private final Function<ChunkId, Optional<ChunkState>> registeredState;
@@ -288,6 +293,11 @@ public final class ReplicaReader {
                   : context.spawn(
                       Routers.pool(workers, worker).withRouteeProps(BLOCKING_DISPATCHER),
                       "workers");
+          ActorRef<Command> background =
+              context.spawn(
+                  Routers.pool(BACKGROUND_WORKERS, worker)
+                      .withRouteeProps(BackgroundTask.DISPATCHER),
+                  "background");
           BehaviorBuilder<Command> own =
               Behaviors.receive(Command.class)
                   .onMessage(ConfirmEpoch.class, reader::onConfirm)
@@ -302,7 +312,8 @@ public final class ReplicaReader {
           return supervised(
               own.onAnyMessage(
                       read -> {
-                        pool.tell(read);
+                        boolean isBackground = read instanceof Fetch fetch && fetch.isBackground();
+                        (isBackground ? background : pool).tell(read);
                         return Behaviors.same();
                       })
                   .build());

@@ -2,6 +2,7 @@ package dev.ringo.replica.store;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,10 @@ import org.slf4j.LoggerFactory;
 
 /** Runs blocking background tasks on dedicated threads. */
 public final class BackgroundTask {
+
+  /** The threads for actors and tasks that no put or get waits for. They may block on the disk. */
+  public static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("ringo.maintenance.dispatcher");
 
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
 

@@ -21,6 +21,9 @@ public interface HostMetadata {
   /** Returns the highest replica count that a chunk's domain or table has had. */
   int highestReplicaCount(ChunkInfo chunk);
 
+  /** Whether a chunk's domain has a later one. */
+  boolean hasSuccessor(ChunkInfo chunk);
+
   /** Calls a listener, which must not block, after a state was added or changed. */
   void subscribe(Consumer<ChunkId> listener);
 
@@ -35,6 +38,11 @@ public interface HostMetadata {
       @Override
       public int highestReplicaCount(ChunkInfo chunk) {
         return current.get().domains().policy(chunk.domain()).replicas().highestOf(chunk);
+      }
+
+      @Override
+      public boolean hasSuccessor(ChunkInfo chunk) {
+        return current.get().domains().hasSuccessor(chunk);
       }
 
       @Override

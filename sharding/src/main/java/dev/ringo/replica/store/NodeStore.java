@@ -1,7 +1,6 @@
 package dev.ringo.replica.store;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
@@ -29,10 +28,6 @@ import java.util.stream.Collectors;
  * @param memory holds the replicas; empty if they are in the journal's directory
  */
 public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
-
-  /** The threads that delete files of replicas. */
-  public static final DispatcherSelector BLOB_DISPATCHER =
-      DispatcherSelector.fromConfig("ringo.value.dispatcher");
 
   public boolean onDisk() {
     return memory.isEmpty();
@@ -115,7 +110,7 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
             throw new UncheckedIOException(e);
           }
         },
-        system.dispatchers().lookup(BLOB_DISPATCHER));
+        system.dispatchers().lookup(BackgroundTask.DISPATCHER));
   }
 
   /** Returns the store of a replica's entries, which the replica has to close. */

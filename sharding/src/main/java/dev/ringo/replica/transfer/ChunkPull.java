@@ -169,7 +169,8 @@ public final class ChunkPull {
   private CompletableFuture<BlobHost.Pulled> requestBlob(Blob blob, List<NodeId> nodes) {
     return AskPattern.<BlobHost.Command, BlobHost.Pulled>ask(
             localBlobs.host(),
-            replyTo -> new BlobHost.Pull(info.id(), List.of(), blob.value(), nodes, false, replyTo),
+            replyTo ->
+                new BlobHost.Pull(info.id(), List.of(), blob.value(), nodes, false, true, replyTo),
             BLOB_TIMEOUT,
             system.scheduler())
         // A pull cannot be cancelled, so it may outlast an erasure of its entry.

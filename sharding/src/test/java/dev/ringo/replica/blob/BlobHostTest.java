@@ -145,7 +145,9 @@ final class BlobHostTest extends NodesWithBlobs {
     TestProbe<Pulled> pulled = testKit.createTestProbe();
     hosts
         .get(node(2))
-        .tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(node(5)), false, pulled.ref()));
+        .tell(
+            new BlobHost.Pull(
+                CHUNK, List.of(), value, List.of(node(5)), false, true, pulled.ref()));
     for (long wanted : new long[] {BLOCK, 3 * BLOCK}) {
       ReadBlock ask = (ReadBlock) source.receiveMessage(LIMIT);
       assertThat(ask.from()).isEqualTo(wanted);

@@ -39,7 +39,7 @@ final class BlobOfAnotherChunkTest extends NodesWithBlobs {
   private TestProbe<Pulled> pull(NodeId node, ChunkId chunk, List<ChunkId> also, BlobRef value)
       throws IOException {
     TestProbe<Pulled> pulled = testKit.createTestProbe();
-    hosts.get(node).tell(new Pull(chunk, also, value, List.of(node(1)), false, pulled.ref()));
+    hosts.get(node).tell(new Pull(chunk, also, value, List.of(node(1)), false, true, pulled.ref()));
     return pulled;
   }
 

@@ -223,8 +223,10 @@ final class BlobPushTest extends NodesWithBlobs {
     ActorRef<BlobHost.Command> source = hosts.put(node(1), link.ref());
     TestProbe<BlobHost.Pulled> pulled = testKit.createTestProbe();
     ActorRef<BlobHost.Command> host = hosts.get(node(2));
-    host.tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(node(1)), true, pulled.ref()));
-    host.tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(), !hasEntry, pulled.ref()));
+    host.tell(
+        new BlobHost.Pull(CHUNK, List.of(), value, List.of(node(1)), true, false, pulled.ref()));
+    host.tell(
+        new BlobHost.Pull(CHUNK, List.of(), value, List.of(), !hasEntry, false, pulled.ref()));
     host.tell(new BlobHost.Abandon(value.name()));
     source.tell(link.receiveMessage(LIMIT));
 
@@ -240,7 +242,7 @@ final class BlobPushTest extends NodesWithBlobs {
     TestProbe<BlobHost.Pulled> pulled = testKit.createTestProbe();
     hosts
         .get(node(2))
-        .tell(new BlobHost.Pull(sealed, List.of(), value, List.of(), true, pulled.ref()));
+        .tell(new BlobHost.Pull(sealed, List.of(), value, List.of(), true, false, pulled.ref()));
     pulled.receiveMessage(LIMIT);
 
     assertIsPulled(value, bytes);

@@ -51,7 +51,8 @@ final class BlobReaderTest extends NodesWithBlobs {
     TestProbe<BlobHost.Command> slow = testKit.createTestProbe();
     List.of(1, 2, 3).forEach(number -> hosts.put(node(number), slow.ref()));
     BlobHost.Pull pull =
-        new BlobHost.Pull(CHUNK, List.of(), value, List.of(), false, testKit.system().ignoreRef());
+        new BlobHost.Pull(
+            CHUNK, List.of(), value, List.of(), false, false, testKit.system().ignoreRef());
     Duration timeout = Duration.ofSeconds(1);
     BlobBlocks blocks =
         new BlobBlocks(

@@ -113,7 +113,7 @@ public abstract class NodesWithBlobs {
     TestProbe<Pulled> pulled = testKit.createTestProbe();
     hosts
         .get(node(number))
-        .tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(from), false, pulled.ref()));
+        .tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(from), false, true, pulled.ref()));
     return pulled.receiveMessage(LIMIT).outcome();
   }
 

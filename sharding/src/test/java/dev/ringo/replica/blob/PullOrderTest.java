@@ -83,7 +83,7 @@ final class PullOrderTest {
   }
 
   private void pull(ActorRef<BlobHost.Command> host, int number, boolean forPut) {
-    host.tell(new Pull(CHUNK, List.of(), value(number), List.of(), forPut, pulled.ref()));
+    host.tell(new Pull(CHUNK, List.of(), value(number), List.of(), forPut, !forPut, pulled.ref()));
   }
 
   private List<ReadBlock> asks(int count) {
@@ -128,5 +128,16 @@ final class PullOrderTest {
     asks(3);
     pull(host, 20, false);
     assertThat(names(asks(1))).containsExactly(value(20).name());
+  }
+
+  @Test
+  void aCommitDoesNotWaitForRepairs() {
+    ActorRef<BlobHost.Command> host = host();
+    for (int number = 0; number < 10; number++) {
+      pull(host, number, false);
+    }
+    assertThat(asks(2)).allMatch(ReadBlock::isBackground);
+    host.tell(new Pull(CHUNK, List.of(), value(20), List.of(), false, false, pulled.ref()));
+    assertThat(asks(1)).allMatch(it -> it.name().equals(value(20).name()) && !it.isBackground());
   }
 }

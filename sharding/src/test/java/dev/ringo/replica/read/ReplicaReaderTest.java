@@ -75,9 +75,16 @@ final class ReplicaReaderTest {
   @Test
   void tableFetchesDoNotBlockTheReader() {
     TestInbox<Fetched> batches = TestInbox.create();
-    reader.run(new Fetch(REPLICA, INFO.id(), 1, 3, batches.getRef()));
+    reader.run(new Fetch(REPLICA, INFO.id(), 1, 3, 0, 0, false, batches.getRef()));
     assertThat(batches.hasMessages()).isFalse();
     assertThat(reader.childInbox("workers").hasMessages()).isTrue();
+  }
+
+  @Test
+  void repairsDoNotQueueWithRequests() {
+    reader.run(new Fetch(REPLICA, INFO.id(), 1, 3, TestInbox.<Fetched>create().getRef()));
+    assertThat(reader.childInbox("workers").hasMessages()).isFalse();
+    assertThat(reader.childInbox("background").hasMessages()).isTrue();
   }
 
   @Test

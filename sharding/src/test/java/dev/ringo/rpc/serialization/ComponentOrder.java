@@ -68,6 +68,7 @@ final class ComponentOrder {
         ReplicaReader.Fetch::upTo,
         ReplicaReader.Fetch::liveUpTo,
         ReplicaReader.Fetch::request,
+        ReplicaReader.Fetch::isBackground,
         ReplicaReader.Fetch::replyTo);
     pin(
         ReplicaReader.Read.class,
@@ -272,6 +273,7 @@ final class ComponentOrder {
         BlobHost.Pull::value,
         BlobHost.Pull::from,
         BlobHost.Pull::forPut,
+        BlobHost.Pull::isBackground,
         BlobHost.Pull::replyTo);
     pin(
         BlobHost.ReadBlock.class,
@@ -281,6 +283,7 @@ final class ComponentOrder {
         BlobHost.ReadBlock::from,
         BlobHost.ReadBlock::length,
         BlobHost.ReadBlock::request,
+        BlobHost.ReadBlock::isBackground,
         BlobHost.ReadBlock::replyTo);
   }
 

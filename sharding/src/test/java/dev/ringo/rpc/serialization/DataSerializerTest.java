@@ -163,7 +163,7 @@ final class DataSerializerTest {
         new ReplicaReader.Read(Optional.empty(), chunk, Selection.ALL, 1, -1, 9, 8, 6, 77, ref()),
         new ReplicaReader.ReadReply(
             77, ReplicaReader.ReadStatus.DAMAGED, List.of(new byte[] {5}, new byte[0]), 6, 9, 2),
-        new ReplicaReader.Fetch(replica, chunk, 1, 2, 3, 4, ref()),
+        new ReplicaReader.Fetch(replica, chunk, 1, 2, 3, 4, true, ref()),
         new ReplicaReader.Fetched(1, List.of(batch)),
         new IdentitiesRequest(Optional.of(replica), chunk, 1, 2, 3, 4, true, 5, ref()),
         new IdentitiesRequest.Identified(
@@ -286,9 +286,10 @@ final class DataSerializerTest {
         new GetReplicaNodes(5, chunk, ref()),
         new GetReplicaNodes.ReplicaNodes(
             5, Optional.of(PutStatus.NO_REPLICA), List.of(NodeId.random(), NodeId.random()), 4),
-        new BlobHost.ReadBlock(chunk, List.of(chunk), "value-1-2", 3, 4, -5, ref()),
+        new BlobHost.ReadBlock(chunk, List.of(chunk), "value-1-2", 3, 4, -5, true, ref()),
         new BlobHost.BlockRead(-5, new byte[] {1, 2}, true),
-        new BlobHost.Pull(chunk, List.of(chunk), external(), List.of(NodeId.random()), true, ref()),
+        new BlobHost.Pull(
+            chunk, List.of(chunk), external(), List.of(NodeId.random()), true, false, ref()),
         new BlobHost.Pulled(NodeId.random(), chunk, "value-1-2", BlobHost.Outcome.NO_SPACE),
         new BlobHost.PushBlock(new EntryId(2), 3, ref(), new byte[] {1, 2}),
         new BlobHost.BlockPushed(3),

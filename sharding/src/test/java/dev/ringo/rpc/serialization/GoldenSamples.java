@@ -202,7 +202,7 @@ final class GoldenSamples {
             (name, status) ->
                 samples.put(
                     name, new Replica.TransferReply(new Protocol.Transferred(EPOCH, status, 3))));
-    samples.put("fetch", new ReplicaReader.Fetch(REPLICA, CHUNK, 1, 2, 3, 4, ref.narrow()));
+    samples.put("fetch", new ReplicaReader.Fetch(REPLICA, CHUNK, 1, 2, 3, 4, true, ref.narrow()));
     samples.put("fetch-reply", new ReplicaReader.Fetched(2, List.of(BATCH)));
     samples.put(
         "ids", new IdentitiesRequest(Optional.empty(), CHUNK, 2, 3, 4, 5, true, 6, ref.narrow()));
@@ -397,7 +397,8 @@ final class GoldenSamples {
     BlobRef blob = digest.describe(new EntryId(0x71));
     List<ChunkId> others = List.of(new ChunkId(new RingPosition(0x72, 0x73)));
     samples.put(
-        "blob-read", new BlobHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, ref.narrow()));
+        "blob-read",
+        new BlobHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, true, ref.narrow()));
     samples.put("blob-read-reply", new BlobHost.BlockRead(3, KEY, true));
     samples.put("blob-push", new BlobHost.PushBlock(new EntryId(2), 3, ref.narrow(), KEY));
     samples.put("blob-push-reply", new BlobHost.BlockPushed(3));
@@ -414,7 +415,8 @@ final class GoldenSamples {
             BlobHost.State.BUSY),
         state -> new BlobHost.Checked(CHUNK, "value-1-2", state));
     samples.put(
-        "blob-pull", new BlobHost.Pull(CHUNK, others, blob, List.of(NODE), true, ref.narrow()));
+        "blob-pull",
+        new BlobHost.Pull(CHUNK, others, blob, List.of(NODE), true, false, ref.narrow()));
     addEach(
         samples,
         "blob-pull-reply",
