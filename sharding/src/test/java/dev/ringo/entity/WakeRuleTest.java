@@ -87,7 +87,7 @@ final class WakeRuleTest {
       stores.put(node(i), STORE);
     }
     return new Membership(
-        Ring.ofProfiles(Ring.of(hosts, 8).profiles(), Set.of(demoted), 8),
+        Ring.ofProfiles(Ring.of(hosts, 8).profiles(), Set.of(demoted), Set.of(), 8),
         Map.of(),
         hosts,
         stores,

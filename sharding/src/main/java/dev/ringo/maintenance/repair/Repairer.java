@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,9 @@ final class Repairer {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_WARNINGS = 10;
+
+  /** Each repair is followed by a pause as long as itself, up to this. */
+  private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
   /**
    * The timeout of a write: the disk may be slow, or the journal may stop with its actor system.
@@ -172,7 +176,9 @@ final class Repairer {
     }
     try {
       Optional<Repair> next = nextOf(replica, round);
+      long start = System.nanoTime();
       next.ifPresent(repair -> repair(repair, round));
+      LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE.toNanos()));
       return next.isPresent();
     } catch (DamagedEntryException e) {
       // The offset index is damaged and is being rebuilt.
