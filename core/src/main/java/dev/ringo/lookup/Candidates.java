@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  *
  * @param local the caller's own node, which costs no message; empty if it is none or is slow
  * @param remote the other responsive nodes, in a stable order
- * @param slow nodes that recently failed to reply in time, and are asked only as a last resort
+ * @param slow nodes that are demoted or recently failed to reply in time, and are asked only as a
+ *     last resort
  */
 public record Candidates(Optional<NodeId> local, List<NodeId> remote, List<NodeId> slow) {
 

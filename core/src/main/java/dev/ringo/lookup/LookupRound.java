@@ -38,6 +38,7 @@ public final class LookupRound<R> {
   private final Map<NodeId, Coverage> coverages = new HashMap<>();
   private final Map<NodeId, R> results = new HashMap<>();
   private Optional<Replies<R>> outcome = Optional.empty();
+  private boolean isHedged;
 
   /** Creates a round for those of a domain's {@code live} sealed chunks that are in a range. */
   public LookupRound(CoverageCache cache, ChunkSet live, ChunkRange range, Candidates nodes) {
@@ -67,10 +68,17 @@ public final class LookupRound<R> {
     return awaited.remove(node) && overdue.add(node);
   }
 
+  /** Hedges the round: it asks all responsive nodes, and ends once any replies cover its range. */
+  public void onLate() {
+    isHedged = true;
+  }
+
   /** Returns the nodes to ask now. If there are none, the round may have an {@link #outcome}. */
   public List<NodeId> advance() {
-    if (outcome.isPresent() || !awaited.isEmpty()) {
+    if (outcome.isPresent() || (!awaited.isEmpty() && !isHedged)) {
       return List.of();
+    } else if (!awaited.isEmpty() && cache.assign(live, coverages).uncovered().intersects(range)) {
+      return ask(otherResponsiveNodes());
     }
     List<NodeId> next =
         asked.isEmpty() && live.intersects(range) ? cache.plan(live, range, nodes) : List.of();
@@ -82,13 +90,21 @@ public final class LookupRound<R> {
         outcome = Optional.of(new Replies<>(results, assignment));
       }
     }
+    return ask(next);
+  }
+
+  private List<NodeId> ask(List<NodeId> next) {
     asked.addAll(next);
     awaited.addAll(next);
     return next;
   }
 
+  private List<NodeId> otherResponsiveNodes() {
+    return nodes.responsive().stream().filter(not(asked::contains)).toList();
+  }
+
   private List<NodeId> furtherNodes(ChunkSet uncovered) {
-    List<NodeId> others = nodes.responsive().stream().filter(not(asked::contains)).toList();
+    List<NodeId> others = otherResponsiveNodes();
     return others.isEmpty()
         ? nodes.slow().stream()
             .filter(node -> !asked.contains(node) && mayCoverMany(node, uncovered))

@@ -82,6 +82,11 @@ public class ConfirmedRead {
     return agreeing.containsAll(replicas);
   }
 
+  /** Whether a replica has answered that it follows no epoch. */
+  public boolean hasDeclined(ReplicaId replica) {
+    return Epoch.NONE.equals(following.get(replica));
+  }
+
   public Optional<ReadBasis> basis() {
     return basis;
   }

@@ -31,6 +31,9 @@ public abstract class Replicators implements Ownership.Effects {
     /** Whether a transfer has ended. A replica gets only one, and appends after that. */
     private boolean isTransferOver;
 
+    /** The first index of the last fetch. */
+    private long lastFetched;
+
     protected Link(ChildId childId) {
       this.childId = childId;
     }
@@ -52,6 +55,11 @@ public abstract class Replicators implements Ownership.Effects {
     /** Whether the child may fetch now. If not, the request is dropped and must be repeated. */
     protected boolean admitFetch(long from) {
       return true;
+    }
+
+    /** Whether a source is used only if there is no other, or when a fetch is repeated. */
+    protected boolean isLastResort(ReplicaId source) {
+      return false;
     }
 
     /** Called with the size of each reply to a fetch. */
@@ -91,6 +99,11 @@ public abstract class Replicators implements Ownership.Effects {
       // Sources are chosen round-robin, so only an admitted fetch may choose one.
       if (ownership.hasSource(replica(), from) && admitFetch(from)) {
         ReplicaTracker.Source source = ownership.source(replica(), from).orElseThrow();
+        int skips = from == lastFetched ? 0 : ownership.replicas().size();
+        while (skips-- > 0 && isLastResort(source.replica())) {
+          source = ownership.source(replica(), from).orElseThrow();
+        }
+        lastFetched = from;
         send(
             new FetchEntries(
                 source, from, ownership.liveUpTo(replica()), ownership.isNeeded(replica())));

@@ -149,4 +149,20 @@ final class LookupRoundTest {
     assertThat(codec.encode(coverage.updateFrom(5))).hasSize(9);
     assertThat(coverage.updateFrom(5).applyTo(Coverage.UNKNOWN)).isEmpty();
   }
+
+  @Test
+  void aLateRoundAsksTheOthersAndEndsWithTheFirstRepliesThatCoverIt() {
+    LookupRound<String> round = round(ALL);
+    List<NodeId> planned = round.advance();
+    round.onLate();
+    List<NodeId> others = round.advance();
+    assertThat(others).hasSize(2).doesNotContainAnyElementsOf(planned);
+    others.forEach(node -> round.onReply(node, coverages.get(node), ""));
+    assertThat(round.advance()).isEmpty();
+    assertThat(round.outcome()).isEmpty();
+
+    round.onReply(planned.get(0), coverages.get(planned.get(0)), "");
+    assertThat(round.advance()).isEmpty();
+    assertThat(uncovered(round)).isZero();
+  }
 }

@@ -22,6 +22,7 @@ final class TransferRulesTest extends OwnershipScript {
   private final class RecordingLink extends Replicators.Link {
     private boolean isSupported = true;
     private boolean isThrottled;
+    private List<ReplicaId> demoted = List.of();
     private ChildProtocol.Command sent;
 
     RecordingLink(ReplicaId replica) {
@@ -35,6 +36,11 @@ final class TransferRulesTest extends OwnershipScript {
 
     @Override
     protected void stopChild() {}
+
+    @Override
+    protected boolean isLastResort(ReplicaId source) {
+      return demoted.contains(source);
+    }
 
     @Override
     protected boolean supportsTransfer() {
@@ -111,5 +117,19 @@ final class TransferRulesTest extends OwnershipScript {
     }
 
     assertThat(preferred.values()).hasSize(2).allMatch(count -> count > 30);
+  }
+
+  @Test
+  void aDemotedSourceIsAskedOnlyWhenAFetchIsRepeated() {
+    serve();
+    close();
+    ownership.addLearner(D);
+    RecordingLink link = new RecordingLink(D);
+    link.isSupported = false;
+    link.demoted = List.of(A, C);
+
+    assertThat(List.of(1, 2, 3, 3))
+        .map(from -> ((FetchEntries) link.commandFor(from)).source().replica())
+        .containsExactly(B, B, B, A);
   }
 }

@@ -7,12 +7,15 @@ import akka.cluster.UniqueAddress;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import dev.ringo.ring.StoreId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,9 +68,9 @@ public record Membership(
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
-  /** Whether the first node for a chunk's replicas is reachable. */
-  public boolean isFirstNodeReachable(ChunkId chunk) {
-    return !ring.isEmpty() && reachable.contains(ring.placement(chunk, 1).get(0));
+  /** Whether the first node for a chunk's replicas is responsive. */
+  public boolean isFirstNodeResponsive(ChunkId chunk) {
+    return !ring.isEmpty() && isResponsive(ring.placement(chunk, 1).get(0));
   }
 
   /** Whether a node is waiting for replicas to move away, because it is leaving or full. */
@@ -78,11 +81,23 @@ public record Membership(
   }
 
   /**
-   * Whether a node is reachable, and neither slow nor stopping. Requests use other nodes only as a
-   * last resort.
+   * Whether a node is reachable, and neither joining, slow nor stopping. Requests use other nodes
+   * only as a last resort.
    */
   public boolean isResponsive(NodeId node) {
-    return reachable.contains(node) && !ring.demoted().contains(node);
+    return reachable.contains(node) && !joining.contains(node) && !ring.demoted().contains(node);
+  }
+
+  /** Returns the replicas on responsive nodes and then the others, each in the given order. */
+  public List<ReplicaId> responsiveFirst(List<ReplicaId> replicas) {
+    return replicas.stream().sorted(Comparator.comparing(it -> !isResponsive(it.node()))).toList();
+  }
+
+  /** Returns a random replica, if possible on a responsive node; empty if there are none. */
+  public Optional<ReplicaId> anyOf(List<ReplicaId> replicas) {
+    List<ReplicaId> shuffled = new ArrayList<>(replicas);
+    Collections.shuffle(shuffled, ThreadLocalRandom.current());
+    return responsiveFirst(shuffled).stream().findFirst();
   }
 
   /** Whether a store is a member. */

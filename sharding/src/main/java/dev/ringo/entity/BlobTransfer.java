@@ -279,7 +279,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     long failed = members.stream().filter(failedNodes::contains).count();
     if (complete > members.size() / 2) {
       boolean isDone =
-          complete + failed >= members.size()
+          members.stream().noneMatch(this::isAwaited)
               || now - noMajorityNanos > graceNanos(noMajorityNanos - startNanos);
       return isDone ? finish(PutStatus.STORED) : this;
     }
@@ -287,6 +287,10 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     return failed > 0 && members.size() - failed <= members.size() / 2
         ? finish(PutStatus.FULL)
         : this;
+  }
+
+  private boolean isAwaited(NodeId node) {
+    return hosts.isResponsive(node) && !completeNodes.contains(node) && !failedNodes.contains(node);
   }
 
   /**

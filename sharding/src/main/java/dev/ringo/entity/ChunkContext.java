@@ -18,7 +18,6 @@ import dev.ringo.rpc.DataTransport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** An owned chunk and the services of its node, for all parts of the ownership. */
@@ -78,10 +77,7 @@ record ChunkContext(
   }
 
   Optional<ReplicaId> anyHolder(long index) {
-    List<ReplicaId> all = holders(index);
-    return all.isEmpty()
-        ? Optional.empty()
-        : Optional.of(all.get(ThreadLocalRandom.current().nextInt(all.size())));
+    return view().membership().anyOf(holders(index));
   }
 
   /** Returns this node's replica of a table, with its values in memory, if it reaches an index. */

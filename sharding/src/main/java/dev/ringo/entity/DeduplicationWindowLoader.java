@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.read.IdentitiesRequest;
 import dev.ringo.replica.read.OwnerMessage;
@@ -41,6 +42,7 @@ final class DeduplicationWindowLoader {
   private static final int MAX_TICKS = 10;
 
   private final NodeRpc rpc;
+  private final ClusterView view;
   private final ClusterClock clock;
   private final ChunkId chunk;
   private final DeduplicationWindow.Limits limits;
@@ -85,6 +87,7 @@ final class DeduplicationWindowLoader {
       ChunkId chunk,
       DeduplicationWindow.Limits limits) {
     this.rpc = member.rpc();
+    this.view = member.view();
     this.clock = member.clock();
     this.chunk = chunk;
     this.limits = limits;
@@ -174,8 +177,7 @@ final class DeduplicationWindowLoader {
       // Restart the timeout.
       waitingSinceNanos = System.nanoTime();
     }
-    List<ReplicaId> from = others.isEmpty() ? holders : others;
-    source = from.get(ThreadLocalRandom.current().nextInt(from.size()));
+    source = view.membership().anyOf(others.isEmpty() ? holders : others).orElseThrow();
     askSource();
   }
 

@@ -78,15 +78,21 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
 
   private List<Target> targets(ChunkInfo chunk, Handover handover) {
     Optional<NodeId> here = local.replicaOf(chunk.id()).map(own -> own.replica().node());
-    Comparator<Target> localFirst =
-        Comparator.comparing(target -> !here.equals(Optional.of(target.node())));
+    List<NodeId> responsive =
+        member.catalog().states().replicasOf(chunk.id()).stream()
+            .map(ReplicaId::node)
+            .filter(view.membership()::isResponsive)
+            .toList();
+    Comparator<Target> bestFirst =
+        Comparator.comparing((Target target) -> !responsive.contains(target.node()))
+            .thenComparing(target -> !here.equals(Optional.of(target.node())));
     return Stream.concat(
             handover.holders().stream()
                 .map(holder -> new Target(holder.node(), Optional.of(holder), handover.upTo()))
-                .sorted(localFirst),
+                .sorted(bestFirst),
             view.membership().nearest(chunk.id()).stream()
                 .map(node -> new Target(node, Optional.empty(), 0))
-                .sorted(localFirst))
+                .sorted(bestFirst))
         .toList();
   }
 

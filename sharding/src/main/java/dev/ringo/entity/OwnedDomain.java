@@ -1,6 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.cluster.Membership;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
@@ -25,7 +26,6 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The service of a domain's chunk. A put waits until the replicas have its entries. A get waits
@@ -256,14 +256,16 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     } else if (reachable.isEmpty()) {
       get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else {
+      Membership members = chunk.view().membership();
       Optional<ReplicaId> intactLocal =
           chunk
               .local()
               .replicaOf(info.id())
-              .filter(replica -> replica.entries().damageCount() == 0)
-              .map(PublishedReplica::replica);
+              .filter(replica -> get.needsSortedKeys() && replica.entries().damageCount() == 0)
+              .map(PublishedReplica::replica)
+              .filter(own -> members.isResponsive(own.node()));
       // Only the replica on the owner's node sorts its keys in advance.
-      ReplicaId best = choose(reachable, get.needsSortedKeys() ? intactLocal : get.replica());
+      ReplicaId best = choose(members, reachable, get.replica().or(() -> intactLocal));
       chunk.ask(best, get.forReplica(best, upTo, chunks));
     }
   }
@@ -272,10 +274,9 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
    * Returns the preferred replica if it is a holder. A random one spreads the load, and lets
    * retries avoid damage.
    */
-  static ReplicaId choose(List<ReplicaId> holders, Optional<ReplicaId> preferred) {
-    return preferred
-        .filter(holders::contains)
-        .orElseGet(() -> holders.get(ThreadLocalRandom.current().nextInt(holders.size())));
+  static ReplicaId choose(
+      Membership members, List<ReplicaId> holders, Optional<ReplicaId> preferred) {
+    return preferred.filter(holders::contains).or(() -> members.anyOf(holders)).orElseThrow();
   }
 
   @Override

@@ -295,7 +295,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   @Override
   public void sendTransfer(ChildProtocol.TransferChunk command) {
     List<Source> sources = new ArrayList<>();
-    for (ReplicaId source : command.sources()) {
+    for (ReplicaId source : view.membership().responsiveFirst(command.sources())) {
       rpc.<ReplicaReader.Fetch>actorOn(source.node(), ReplicaReader.NAME)
           .ifPresent(reader -> sources.add(new Source(source, reader)));
     }

@@ -8,6 +8,7 @@ import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Replicators;
 import dev.ringo.throttle.ReplicationThrottle;
 import dev.ringo.throttle.ReplicationThrottle.Reservation;
@@ -70,6 +71,11 @@ final class ReplicaLink extends Replicators.Link {
     if (index > ownership.matchOf(replica())) {
       placement.keepAlive();
     }
+  }
+
+  @Override
+  protected boolean isLastResort(ReplicaId source) {
+    return !chunk.view().membership().isResponsive(source.node());
   }
 
   @Override

@@ -191,7 +191,15 @@ public abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
         onConfirmed(found);
       }
       case SUPERSEDED -> fallBackToOwner();
-      case WAITING -> {}
+      case WAITING -> {
+        if (ownerReply != null && !others.stream().allMatch(this::isWorthWaitingFor)) {
+          fallBackToOwner();
+        }
+      }
     }
+  }
+
+  private boolean isWorthWaitingFor(ReplicaId replica) {
+    return messenger().membership().isResponsive(replica.node()) && !read.hasDeclined(replica);
   }
 }

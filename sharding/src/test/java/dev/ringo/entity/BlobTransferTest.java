@@ -23,9 +23,11 @@ import dev.ringo.rpc.DataTransport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +49,7 @@ final class BlobTransferTest {
   private final TestProbe<GetReplicaNodes> owners = testKit.createTestProbe();
   private final TestProbe<Optional<PutStatus>> end = testKit.createTestProbe();
   private final Map<NodeId, TestProbe<BlobHost.Command>> hosts = new HashMap<>();
+  private final Set<NodeId> demoted = new HashSet<>();
   private final BlobRef value = value();
 
   private static NodeId node(int number) {
@@ -86,6 +89,11 @@ final class BlobTransferTest {
           @Override
           public List<NodeId> nearest(ChunkId chunk) {
             return List.copyOf(hosts.keySet());
+          }
+
+          @Override
+          public boolean isResponsive(NodeId node) {
+            return !demoted.contains(node);
           }
         });
   }
@@ -231,5 +239,19 @@ final class BlobTransferTest {
     assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.STORED);
     testKit.stop(put);
     end.expectNoMessage(Duration.ofMillis(1));
+  }
+
+  @Test
+  void aMajorityDoesNotWaitForADemotedReplica() {
+    demoted.add(node(1));
+    start(LIMIT);
+    GetReplicaNodes ask = owners.receiveMessage(LIMIT);
+    ask.replyTo().tell(new ReplicaNodes(0, Optional.empty(), nodes(1, 2, 3), 1));
+    answer(2, Outcome.COMPLETE);
+    answer(3, Outcome.COMPLETE);
+    // This would fail a transfer that is still waiting.
+    ask.replyTo().tell(new ReplicaNodes(0, Optional.of(PutStatus.BUSY), List.of(), 0));
+
+    assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.STORED);
   }
 }

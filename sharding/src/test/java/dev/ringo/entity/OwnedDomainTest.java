@@ -2,9 +2,12 @@ package dev.ringo.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.cluster.Membership;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.request.RecordingMessenger;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +23,14 @@ final class OwnedDomainTest {
     return new ReplicaId(new NodeId(new RingPosition(node, 0)), 1, 1);
   }
 
-  private static Set<ReplicaId> drawn(Optional<ReplicaId> intactHere) {
+  private static Set<ReplicaId> drawn(Optional<ReplicaId> intactHere, ReplicaId... demoted) {
+    RecordingMessenger cluster = new RecordingMessenger(Duration.ZERO);
+    HOLDERS.forEach(it -> cluster.members.add(it.node()));
+    List.of(demoted).forEach(it -> cluster.demoted.add(it.node()));
+    Membership members = cluster.membership();
     Set<ReplicaId> drawn = new HashSet<>();
     for (int i = 0; i < 1_000; i++) {
-      drawn.add(OwnedDomain.choose(HOLDERS, intactHere));
+      drawn.add(OwnedDomain.choose(members, HOLDERS, intactHere));
     }
     return drawn;
   }
@@ -37,5 +44,11 @@ final class OwnedDomainTest {
   @Test
   void aDamagedReplicaOfTheNodeIsReadInTurnWithTheOthers() {
     assertThat(drawn(Optional.empty())).containsExactlyInAnyOrderElementsOf(HOLDERS);
+  }
+
+  @Test
+  void aDemotedReplicaIsReadOnlyIfAllAre() {
+    assertThat(drawn(Optional.empty(), HERE)).containsExactlyInAnyOrder(replica(2), replica(3));
+    assertThat(drawn(Optional.empty(), HERE, replica(2), replica(3))).hasSize(3);
   }
 }

@@ -26,7 +26,8 @@ public final class RecordingMessenger implements Messenger {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Duration retryAfter;
-  private final Set<NodeId> members;
+  public final Set<NodeId> members;
+  public final Set<NodeId> demoted = new HashSet<>();
 
   /** Messages to owners. */
   public final List<Request> toOwners = new ArrayList<>();
@@ -42,7 +43,7 @@ public final class RecordingMessenger implements Messenger {
 
   public RecordingMessenger(Duration retryAfter, NodeId... members) {
     this.retryAfter = retryAfter;
-    this.members = Set.of(members);
+    this.members = new HashSet<>(List.of(members));
   }
 
   @Override
@@ -70,7 +71,14 @@ public final class RecordingMessenger implements Messenger {
   public Membership membership() {
     Map<NodeId, String> hosts = new HashMap<>();
     members.forEach(node -> hosts.put(node, "host"));
-    return new Membership(Ring.of(hosts, 8), Map.of(), hosts, Map.of(), Set.of(), members, true);
+    return new Membership(
+        Ring.ofProfiles(Ring.of(hosts, 8).profiles(), demoted, Set.of(), 8),
+        Map.of(),
+        hosts,
+        Map.of(),
+        Set.of(),
+        members,
+        true);
   }
 
   @Override

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,10 @@ public final class UncheckedBlobs {
 
   /** The directory names of the open replicas. */
   private final Set<String> open = ConcurrentHashMap.newKeySet();
+
+  /** Updates are chained, so that slow syncs take only one of the threads that spool uploads. */
+  private final AtomicReference<CompletableFuture<Void>> lastUpdate =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   UncheckedBlobs(Path nodeDirectory, FileAccess access) {
     this.access = access;
@@ -58,7 +64,12 @@ public final class UncheckedBlobs {
   /** Marks a chunk in the background while its replica is open, so that no put waits for that. */
   public void setOpen(ChunkId chunk, boolean isOpen, Executor disk) {
     if (isOpen ? open.add(chunk.directoryName()) : open.remove(chunk.directoryName())) {
-      disk.execute(() -> update(chunk));
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      var unused =
+          lastUpdate
+              .getAndSet(done)
+              .thenRunAsync(() -> update(chunk), disk)
+              .whenComplete((any, failure) -> done.complete(null));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.cluster.Membership;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
 import dev.ringo.metadata.view.ClusterView;
@@ -9,6 +10,7 @@ import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +29,9 @@ record Provers(ClusterView view, NodeRpc rpc) {
    */
   CompletionStage<Optional<Proven>> ask(
       ChunkId chunk, Function<ActorRef<Proven>, Prove> request, long deadline) {
-    return ask(view.membership().nearest(chunk).iterator(), request, deadline);
+    Membership members = view.membership();
+    Comparator<NodeId> order = Comparator.comparing(node -> !members.isResponsive(node));
+    return ask(members.nearest(chunk).stream().sorted(order).iterator(), request, deadline);
   }
 
   /** Asks all reachable nodes, and returns the replies of those that can prove the chunk. */

@@ -241,7 +241,8 @@ final class Repairer {
   private boolean fetch(Repair repair) {
     List<ReplicaId> sources = new ArrayList<>(sourcesOf(repair.replica()));
     Collections.shuffle(sources);
-    if (sources.stream().anyMatch(source -> fetch(repair, source))) {
+    if (view.membership().responsiveFirst(sources).stream()
+        .anyMatch(source -> fetch(repair, source))) {
       return true;
     }
     // A replica that was removed from the set is kept while it has the only intact copy.

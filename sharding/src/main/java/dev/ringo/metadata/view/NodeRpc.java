@@ -9,6 +9,7 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Members;
 import dev.ringo.ring.NodeId;
+import dev.ringo.throttle.HedgeBudget;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -31,13 +32,19 @@ public final class NodeRpc {
   private final ActorRefResolver resolver;
   private final ActorSystem<?> system;
   private final ClusterView view;
+  private final HedgeBudget hedges;
 
   public NodeRpc(ActorSystem<?> system, ClusterView view) {
     this.system = system;
     this.view = view;
+    this.hedges = new HedgeBudget(system);
     this.cluster = Cluster.get(system);
     this.resolver = ActorRefResolver.get(system);
     view.subscribe(this::abortAsksOfRemoved);
+  }
+
+  public HedgeBudget hedges() {
+    return hedges;
   }
 
   private void abortAsksOfRemoved() {

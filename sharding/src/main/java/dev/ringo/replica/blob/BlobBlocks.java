@@ -7,8 +7,11 @@ import dev.ringo.replica.blob.BlobHost.Pull;
 import dev.ringo.replica.blob.BlobHost.ReadBlock;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.throttle.HedgeBudget;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +50,8 @@ final class BlobBlocks {
   /** Nodes that are asked before all others. */
   private volatile List<NodeId> first;
 
-  /** Index of the node that supplied the last block, which is tried first for the next one. */
-  private final AtomicInteger preferred = new AtomicInteger();
+  /** The node that supplied the last block, which is tried first for the next one. */
+  private volatile Optional<NodeId> lastSource = Optional.empty();
 
   /**
    * How long to wait for a node before hedging. It grows after a late block, since more requests
@@ -87,8 +90,26 @@ final class BlobBlocks {
     return Duration.ofNanos(Math.min(waitNanos, MAX_TIMEOUTS * timeout.toNanos()));
   }
 
+  /** Like {@link #get}, but also asks the second node if the block is late. */
+  CompletionStage<byte[]> getHedged(int block, HedgeBudget hedges) {
+    Optional<NodeId> second = candidates().stream().skip(1).findFirst().filter(nodes::isResponsive);
+    CompletableFuture<byte[]> found = get(block);
+    second.ifPresent(node -> hedges.ifLate(found, () -> ask(node, block, found)));
+    return found;
+  }
+
+  /** Returns the likely holders, then all other nodes. Only its gateway surely has a put's blob. */
+  private List<NodeId> candidates() {
+    Comparator<NodeId> order =
+        Comparator.comparing(node -> !pull.forPut() && !nodes.isResponsive(node));
+    Stream<NodeId> holders = Stream.concat(lastSource.stream(), first.stream()).sorted(order);
+    return Stream.concat(holders, nodes.nearest(pull.chunk()).stream().sorted(order))
+        .distinct()
+        .toList();
+  }
+
   /** Returns a block; fails with an {@link IOException} if no node has it. */
-  CompletionStage<byte[]> get(int block) {
+  CompletableFuture<byte[]> get(int block) {
     CompletableFuture<byte[]> found = new CompletableFuture<>();
     askInRounds(block, 1, found)
         .whenComplete(
@@ -107,25 +128,16 @@ final class BlobBlocks {
     if (found.isDone() || round > ROUNDS) {
       return CompletableFuture.completedFuture(null);
     }
-    return askAll(block, nodes.startingWith(first, pull.chunk()), preferred.get(), 0, found)
+    return askAll(block, candidates().iterator(), found)
         .thenCompose(done -> askInRounds(block, round + 1, found));
   }
 
   private CompletionStage<Void> askAll(
-      int block, List<NodeId> candidates, int from, int failures, CompletableFuture<byte[]> found) {
-    if (failures == candidates.size()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    int asked = from + failures;
-    return ask(candidates.get(asked % candidates.size()), block, found)
-        .thenCompose(
-            done -> {
-              if (found.isDone()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              preferred.compareAndSet(asked, asked + 1);
-              return askAll(block, candidates, from, failures + 1, found);
-            });
+      int block, Iterator<NodeId> candidates, CompletableFuture<byte[]> found) {
+    return found.isDone() || !candidates.hasNext()
+        ? CompletableFuture.completedFuture(null)
+        : ask(candidates.next(), block, found)
+            .thenCompose(done -> askAll(block, candidates, found));
   }
 
   private void checkIfDamaged(NodeId node, BlockRead invalidReply) {
@@ -174,6 +186,7 @@ final class BlobBlocks {
               if (value.matchesBlock(block, read.bytes())) {
                 long elapsedNanos = System.nanoTime() - startNanos;
                 waitNanos = elapsedNanos > timeout.toNanos() ? 2 * elapsedNanos : timeout.toNanos();
+                lastSource = Optional.of(node);
                 found.complete(read.bytes());
               } else {
                 checkIfDamaged(node, read);

@@ -5,11 +5,8 @@ import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The nodes that may have a blob, and the actors that serve their blobs. Thread-safe. */
 public interface BlobNodes {
@@ -20,11 +17,9 @@ public interface BlobNodes {
   /** Returns all reachable nodes, first those on which the ring places the chunk's replicas. */
   List<NodeId> nearest(ChunkId chunk);
 
-  /** Returns the given nodes followed by all other reachable nodes, without duplicates. */
-  default List<NodeId> startingWith(List<NodeId> first, ChunkId chunk) {
-    Set<NodeId> nodes = new LinkedHashSet<>(first);
-    nodes.addAll(nearest(chunk));
-    return new ArrayList<>(nodes);
+  /** See {@link dev.ringo.cluster.Membership#isResponsive}. */
+  default boolean isResponsive(NodeId node) {
+    return hostOn(node).isPresent();
   }
 
   static BlobNodes of(ClusterView view, NodeRpc rpc) {
@@ -38,6 +33,11 @@ public interface BlobNodes {
       @Override
       public List<NodeId> nearest(ChunkId chunk) {
         return view.membership().nearest(chunk);
+      }
+
+      @Override
+      public boolean isResponsive(NodeId node) {
+        return view.membership().isResponsive(node);
       }
     };
   }

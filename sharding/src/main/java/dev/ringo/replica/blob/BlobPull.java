@@ -144,7 +144,7 @@ final class BlobPull {
       while (missing.hasNext() && inFlight.size() < WINDOW) {
         int number = missing.next();
         Duration timeout = blocks.hedgeDelay().plus(FALLBACK_TIMEOUT);
-        inFlight.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
+        inFlight.add(new Block(number, timeout, blocks.get(number)));
       }
       Block next = inFlight.remove();
       long start = System.nanoTime();

@@ -8,12 +8,13 @@ import dev.ringo.replica.blob.BlobHost.BlockRead;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.throttle.HedgeBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** The reader that streams blobs from the nodes that have them. Thread-safe. */
-public record BlobReader(DataTransport transport, BlobNodes nodes) {
+public record BlobReader(DataTransport transport, BlobNodes nodes, HedgeBudget hedges) {
 
   /** Maximum number of blocks that a stream has buffered or in flight. */
   private static final int WINDOW = 4;
@@ -44,7 +45,7 @@ public record BlobReader(DataTransport transport, BlobNodes nodes) {
                       WINDOW,
                       block ->
                           blocks
-                              .get(block)
+                              .getHedged(block, hedges)
                               .thenApply(bytes -> slice(value.startOf(block), bytes, from, to)));
             })
         .mapMaterializedValue(ignored -> NotUsed.getInstance());

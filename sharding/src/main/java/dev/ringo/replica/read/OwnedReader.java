@@ -13,7 +13,6 @@ import dev.ringo.replication.OwnedLog;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** The actors that answer reads for a node's owners, if the client confirms the epoch itself. */
@@ -95,9 +94,8 @@ public final class OwnedReader {
     Optional<OwnedReadRequest> delegated = read.delegate(log, own);
     Optional<ActorRef<OwnedReadRequest>> reader =
         delegated
-            .map(
-                any ->
-                    log.replicas().get(ThreadLocalRandom.current().nextInt(log.replicas().size())))
+            .filter(any -> log.replicas().size() > 1)
+            .flatMap(any -> member.view().membership().anyOf(log.replicas()))
             .filter(chosen -> !chosen.equals(own.replica()))
             .flatMap(chosen -> member.rpc().actorOn(chosen.node(), nameFor(read.chunk())));
     reader.ifPresent(it -> member.transport().tell(it, delegated.orElseThrow()));

@@ -18,6 +18,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Confirmed;
@@ -50,6 +51,7 @@ public final class ReplicaReader {
       ReplicaId replica, ChunkId chunk, Protocol.Confirm confirm, ActorRef<EpochConfirmed> replyTo)
       implements Command {}
 
+  /** The epoch is {@link Epoch#NONE} if the node lacks the replica, or has not loaded it yet. */
   public record EpochConfirmed(ReplicaId replica, Confirmed confirmed)
       implements DataMessage, Reply {
 
@@ -340,11 +342,12 @@ public final class ReplicaReader {
   private Behavior<Command> onConfirm(ConfirmEpoch command) {
     PublishedReplica replica = published.apply(command.chunk());
     Optional<ChunkState> state = registeredState.apply(command.chunk());
-    if (replica != null && command.replica().equals(replica.replica()) && state.isPresent()) {
-      Confirmed confirmed =
-          new Confirmed(state.get().epochToConfirm(replica.promised()), command.confirm().round());
-      tell(command.replyTo(), new EpochConfirmed(replica.replica(), confirmed));
-    }
+    Epoch epoch =
+        replica != null && command.replica().equals(replica.replica()) && state.isPresent()
+            ? state.get().epochToConfirm(replica.promised())
+            : Epoch.NONE;
+    Confirmed confirmed = new Confirmed(epoch, command.confirm().round());
+    tell(command.replyTo(), new EpochConfirmed(command.replica(), confirmed));
     return Behaviors.same();
   }
 

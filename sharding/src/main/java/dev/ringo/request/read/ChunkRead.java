@@ -25,15 +25,16 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 public sealed interface ChunkRead {
+  /** Whether this is no page, or a missing node may have more values, keys or entries. */
+  default boolean mayBeIncomplete() {
+    return true;
+  }
 
   /** One chunk's result for a get or key search. */
   sealed interface Result extends ChunkRead {
 
     /** Returns a lower bound on the domain's chunk count. */
     long chunks();
-
-    /** Whether a missing node may have more values or keys. */
-    boolean mayBeIncomplete();
   }
 
   /**

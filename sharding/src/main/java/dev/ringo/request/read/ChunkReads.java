@@ -1,6 +1,7 @@
 package dev.ringo.request.read;
 
 import akka.actor.typed.DispatcherSelector;
+import dev.ringo.cluster.Membership;
 import dev.ringo.format.ByteArrays;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.MemberServices;
@@ -16,6 +17,7 @@ import dev.ringo.replica.read.ReplicaReader.ReadReply;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
@@ -23,8 +25,14 @@ import dev.ringo.request.KeyRead;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.throttle.HedgeBudget;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -47,6 +55,7 @@ public final class ChunkReads {
   private final ChunkStates states;
   private final MinorityReads minority;
   private final Executor callbacks;
+  private final HedgeBudget hedges;
   private final LongAdder count = new LongAdder();
 
   public ChunkReads(
@@ -62,6 +71,7 @@ public final class ChunkReads {
     this.local = local;
     this.callbacks = member.system().executionContext();
     this.requests = requests;
+    this.hedges = member.rpc().hedges();
     this.erased = local.erased();
     this.readers =
         local.areInMemory()
@@ -78,10 +88,14 @@ public final class ChunkReads {
     return count.sum();
   }
 
+  boolean isStalled() {
+    return ownReads.isStalled();
+  }
+
   /** Reads this node's replica, if it is closed. */
   private CompletionStage<Optional<ChunkRead>> readClosed(ReadRequest request, ReplyBudget budget) {
     ChunkId chunk = request.chunk();
-    if (local.replicaOf(chunk).isEmpty() || ownReads.isStalled()) {
+    if (local.replicaOf(chunk).filter(this::isResponsive).isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     Supplier<Optional<ChunkRead>> read =
@@ -135,17 +149,30 @@ public final class ChunkReads {
     return isEnough ? decode(request, reply) : Optional.empty();
   }
 
-  /** Reads one chunk, from this node's replica or another one. */
+  /** Reads one chunk from the best replica, and also from the second best if that is late. */
   public CompletionStage<ChunkRead> read(
       ReadRequest request, boolean isSealed, ReplyBudget budget) {
     count.increment();
     if (minority.isInMinority()) {
       return minority.read(request, budget);
     }
-    if (isSealed) {
-      return readClosed(request, budget).thenCompose(found -> read(request, true, found, budget));
+    CompletionStage<ChunkRead> first =
+        isSealed
+            ? readClosed(request, budget).thenCompose(found -> read(request, true, found, budget))
+            : read(request, false, Optional.empty(), budget);
+    CompletableFuture<ChunkRead> outcome = first.toCompletableFuture().copy();
+    hedges.ifLate(outcome, () -> hedge(pending(request, isSealed, budget), outcome));
+    return outcome;
+  }
+
+  /** Only the first read may fail, or give an incomplete result. */
+  private void hedge(PendingChunkRead second, CompletableFuture<ChunkRead> outcome) {
+    if (second.hasSecondReplica()) {
+      requests
+          .ask(second.skippingFirst())
+          .thenApply(read -> Optional.of(read).filter(it -> !it.mayBeIncomplete()))
+          .thenAccept(complete -> complete.ifPresent(outcome::complete));
     }
-    return read(request, false, Optional.empty(), budget);
   }
 
   private CompletionStage<ChunkRead> read(
@@ -175,7 +202,7 @@ public final class ChunkReads {
     if (isSealed && request.isInitialGet() && !request.isNewest() && !request.allowsOversized()) {
       return readFirstSealed(request, budget);
     } else if (isSealed || fromAnyReplica) {
-      return ask(PendingChunkRead.ofReplicas(view.membership(), request, isSealed, chunks, budget));
+      return ask(pending(request, isSealed, budget));
     }
     return request.isInitialGet() ? readFirst(request, budget) : askOwner(request, budget);
   }
@@ -205,10 +232,13 @@ public final class ChunkReads {
   private Optional<ReplicaId> ownReplica(ChunkId chunk) {
     return local
         .replicaOf(chunk)
-        .filter(
-            it -> !ownReads.isStalled() && !it.info().isTable() && it.entries().damageCount() == 0)
+        .filter(it -> isResponsive(it) && !it.info().isTable() && it.entries().damageCount() == 0)
         .map(PublishedReplica::replica)
         .filter(own -> states.find(chunk).filter(it -> it.inSync().contains(own)).isPresent());
+  }
+
+  private boolean isResponsive(PublishedReplica own) {
+    return !ownReads.isStalled() && view.membership().isResponsive(own.replica().node());
   }
 
   private CompletionStage<Optional<ChunkRead>> readAtOwnersNode(
@@ -287,13 +317,14 @@ public final class ChunkReads {
             messenger -> new SealedGetBatcher(batcher, messenger),
             new KeyRead<ReadReply>(request.selection().key(), budget.deadlineNanos()))
         .thenCompose(
-            reply ->
-                decode(request, reply)
-                    .<CompletionStage<ChunkRead>>map(CompletableFuture::completedFuture)
-                    .orElseGet(
-                        () ->
-                            askClosedReplicas(
-                                request, reply.equals(SealedGetBatcher.UNRESPONSIVE), budget)));
+            reply -> {
+              Optional<ChunkRead> found = decode(request, reply);
+              if (found.isPresent()) {
+                return CompletableFuture.completedFuture(found.get());
+              }
+              PendingChunkRead read = pending(request, true, budget);
+              return ask(reply.equals(SealedGetBatcher.UNRESPONSIVE) ? read.skippingFirst() : read);
+            });
   }
 
   /** See {@link ChunkRead#valuesOf}. */
@@ -315,17 +346,43 @@ public final class ChunkReads {
         : Optional.empty();
   }
 
-  private CompletionStage<ChunkRead> askClosedReplicas(
-      ReadRequest request, boolean isFirstNodeUnresponsive, ReplyBudget budget) {
-    return ask(
-        isFirstNodeUnresponsive
-            ? PendingChunkRead.ofOtherReplicas(view.membership(), request, chunks, budget)
-            : PendingChunkRead.ofReplicas(view.membership(), request, true, chunks, budget));
+  private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {
+    return ask(pending(request, false, budget));
   }
 
-  private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {
-    return ask(
-        PendingChunkRead.ofOwner(request, chunks, budget).preferring(ownReplica(request.chunk())));
+  private PendingChunkRead pending(ReadRequest request, boolean isSealed, ReplyBudget budget) {
+    Membership members = view.membership();
+    ChunkId chunk = request.chunk();
+    List<NodeId> nodes = new ArrayList<>(members.nearest(chunk));
+    Optional<NodeId> first = ownReplica(chunk).map(ReplicaId::node);
+    if (isSealed || request.options().read() == GetOptions.Read.ANY) {
+      boolean isClosed = local.replicaOf(chunk).filter(PublishedReplica::isClosed).isPresent();
+      return PendingChunkRead.ofReplicas(members, request, isSealed, chunks, budget)
+          .preferring(rank(chunk, first.filter(own -> isClosed), nodes));
+    }
+    if (request.toMessage(0, null).needsSortedKeys() && !nodes.isEmpty()) {
+      first = Optional.of(members.ring().ownerOf(chunk.shard()));
+    }
+    // Spreads the load. The seed gives a read and its hedge the same order.
+    Collections.shuffle(nodes, new Random(budget.deadlineNanos()));
+    return PendingChunkRead.ofOwner(request, chunks, budget).preferring(rank(chunk, first, nodes));
+  }
+
+  /** Returns a chunk's reachable replicas, best first. The order of the nodes breaks ties. */
+  private List<ReplicaId> rank(ChunkId chunk, Optional<NodeId> first, List<NodeId> nodes) {
+    Membership members = view.membership();
+    List<ReplicaId> inSync = states.find(chunk).map(ChunkState::inSync).orElse(List.of());
+    Optional<NodeId> unfit = view.ownNode().filter(own -> ownReplica(chunk).isEmpty());
+    Comparator<ReplicaId> order =
+        Comparator.comparing((ReplicaId it) -> !inSync.contains(it))
+            .thenComparing(it -> !members.isResponsive(it.node()))
+            .thenComparing(it -> !first.equals(Optional.of(it.node())))
+            .thenComparing(it -> unfit.equals(Optional.of(it.node())) || !nodes.contains(it.node()))
+            .thenComparing(it -> nodes.indexOf(it.node()));
+    return states.replicasOf(chunk).stream()
+        .filter(it -> members.reaches(it.storeId()))
+        .sorted(order)
+        .toList();
   }
 
   private CompletionStage<ChunkRead> ask(PendingChunkRead read) {

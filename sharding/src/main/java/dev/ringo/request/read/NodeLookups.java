@@ -38,8 +38,8 @@ import java.util.stream.LongStream;
 /** Sends a query to the nodes that a {@link LookupRound} chooses. Thread-safe. */
 public final class NodeLookups {
 
-  /** Time without a reply after which other nodes are asked too. */
-  private static final Duration HEDGE_DELAY = Duration.ofMillis(300);
+  /** Time without a reply after which a node is replaced, whatever the hedge budget. */
+  private static final Duration OVERDUE_AFTER = Duration.ofMillis(300);
 
   /** Maximum wait for a node that no other can replace. Then its chunks are read directly. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(3);
@@ -103,7 +103,7 @@ public final class NodeLookups {
     return sent.sum();
   }
 
-  /** Returns the number of queries that were not answered within the hedge delay. */
+  /** Returns the number of queries that were not answered in time. */
   long overdue() {
     return overdue.sum();
   }
@@ -128,8 +128,9 @@ public final class NodeLookups {
             new LookupRound<>(cached.coverages, live, range, candidates()),
             node -> send(node, domain, message, cached.coverages, deadlineNanos),
             decoder,
-            limited(HEDGE_DELAY, deadlineNanos, 4));
+            limited(OVERDUE_AFTER, deadlineNanos, 4));
     exchange.step(() -> {});
+    member.rpc().hedges().ifLate(exchange.outcome, () -> exchange.step(exchange.round::onLate));
     return exchange.outcome;
   }
 
@@ -147,7 +148,8 @@ public final class NodeLookups {
     List<NodeId> responsive = new ArrayList<>();
     List<NodeId> slow = new ArrayList<>();
     for (NodeId node : new TreeSet<>(view.membership().reachable())) {
-      (slowUntil.containsKey(node) ? slow : responsive).add(node);
+      boolean isSlow = slowUntil.containsKey(node) || !view.membership().isResponsive(node);
+      (isSlow ? slow : responsive).add(node);
     }
     Optional<NodeId> local = self.filter(responsive::contains);
     local.ifPresent(responsive::remove);
@@ -197,7 +199,7 @@ public final class NodeLookups {
     private final LookupRound<R> round;
     private final Function<NodeId, CompletionStage<Answer>> sender;
     private final Function<LookupReply.Result, R> decoder;
-    private final Duration hedgeDelay;
+    private final Duration overdueAfter;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Replies<R>> outcome = new CompletableFuture<>();
 
@@ -205,11 +207,11 @@ public final class NodeLookups {
         LookupRound<R> round,
         Function<NodeId, CompletionStage<Answer>> sender,
         Function<LookupReply.Result, R> decoder,
-        Duration hedgeDelay) {
+        Duration overdueAfter) {
       this.round = round;
       this.sender = sender;
       this.decoder = decoder;
-      this.hedgeDelay = hedgeDelay;
+      this.overdueAfter = overdueAfter;
     }
 
     void step(Runnable event) {
@@ -222,18 +224,17 @@ public final class NodeLookups {
           replies = round.outcome();
         }
         replies.ifPresent(outcome::complete);
-        for (NodeId node : nodes) {
-          sender
-              .apply(node)
-              .exceptionally(aborted -> LookupBatcher.NO_ANSWER)
-              .thenAccept(answer -> step(() -> onAnswer(node, answer)));
-        }
-        if (!nodes.isEmpty()) {
-          unlessDone(outcome, hedgeDelay, () -> step(() -> nodes.forEach(this::onOverdue)));
-        }
+        nodes.forEach(this::ask);
       } catch (RuntimeException e) {
         outcome.completeExceptionally(e);
       }
+    }
+
+    private void ask(NodeId node) {
+      CompletionStage<Answer> reply =
+          sender.apply(node).exceptionally(aborted -> LookupBatcher.NO_ANSWER);
+      reply.thenAccept(answer -> step(() -> onAnswer(node, answer)));
+      unlessDone(reply, overdueAfter, () -> step(() -> onOverdue(node)));
     }
 
     private void onAnswer(NodeId node, Answer answer) {
@@ -241,7 +242,7 @@ public final class NodeLookups {
         round.onFailure(node);
         return;
       }
-      if (System.nanoTime() - startNanos < hedgeDelay.toNanos()) {
+      if (System.nanoTime() - startNanos < overdueAfter.toNanos()) {
         slowUntil.remove(node);
       }
       try {

@@ -13,9 +13,12 @@ import dev.ringo.request.SingleRequest;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
 import dev.ringo.storage.log.Selection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A read of one chunk. It goes to the owner, whose reply is complete, or to the nodes one by one if
@@ -43,9 +46,10 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
    */
   private final boolean requiresClosed;
 
-  /** The replica that the owner should choose, unless an attempt has failed. */
-  private Optional<ReplicaId> preferred = Optional.empty();
+  /** The chunk's replicas, in the order in which they are tried. */
+  private List<ReplicaId> replicas = List.of();
 
+  private boolean hasSkipped;
   private ReadRequest read;
   private boolean isResentImmediately;
 
@@ -98,32 +102,33 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       boolean requiresClosed,
       KnownChunks chunks,
       ReplyBudget budget) {
-    return new PendingChunkRead(
-        read, inOrder(membership, read, false), requiresClosed, chunks, budget);
-  }
-
-  /**
-   * Creates a read of closed replicas that asks the chunk's first node after all reachable ones.
-   */
-  static PendingChunkRead ofOtherReplicas(
-      Membership membership, ReadRequest read, KnownChunks chunks, ReplyBudget budget) {
-    return new PendingChunkRead(read, inOrder(membership, read, true), true, chunks, budget);
-  }
-
-  private static List<NodeId> inOrder(
-      Membership membership, ReadRequest read, boolean tryFirstNodeLast) {
     List<NodeId> nodes =
-        membership.ring().placement(read.chunk(), membership.ring().nodes().size());
-    return nodes.stream()
-        .sorted(
-            Comparator.<NodeId, Boolean>comparing(node -> !membership.reachable().contains(node))
-                .thenComparing(node -> tryFirstNodeLast && node.equals(nodes.get(0))))
-        .toList();
+        membership.ring().placement(read.chunk(), membership.ring().nodes().size()).stream()
+            .sorted(Comparator.comparing(node -> !membership.reachable().contains(node)))
+            .toList();
+    return new PendingChunkRead(read, nodes, requiresClosed, chunks, budget);
   }
 
-  PendingChunkRead preferring(Optional<ReplicaId> replica) {
-    preferred = replica;
+  /** Tries these replicas first, in this order. */
+  PendingChunkRead preferring(List<ReplicaId> order) {
+    replicas = order;
+    if (!nodes.isEmpty()) {
+      nodes =
+          Stream.concat(order.stream().map(ReplicaId::node), nodes.stream()).distinct().toList();
+    }
     return this;
+  }
+
+  /** Moves the first replica behind the others, because it is late. */
+  PendingChunkRead skippingFirst() {
+    List<ReplicaId> order = new ArrayList<>(replicas);
+    Collections.rotate(order, -1);
+    hasSkipped = true;
+    return preferring(order);
+  }
+
+  boolean hasSecondReplica() {
+    return replicas.size() > 1;
   }
 
   ReadRequest request() {
@@ -148,13 +153,25 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     ReplicaReader.Read message = read.toMessage(requestId, messenger.replyTo());
     wasSentToOwner = shouldAskOwner || withoutReplica >= nodes.size();
     if (wasSentToOwner) {
-      preferred = preferred.filter(any -> sent == 1 || isResentImmediately);
+
       isResentImmediately = false;
       messenger.toOwner(
-          preferred.map(own -> message.forReplica(own, message.upTo(), 0)).orElse(message));
+          preference(message).map(it -> message.forReplica(it, message.upTo(), 0)).orElse(message));
     } else {
       messenger.toReplicas(nodes.get(next++ % nodes.size()), message);
     }
+  }
+
+  /** Returns the replica that the owner should choose; empty to leave that to the owner. */
+  private Optional<ReplicaId> preference(ReplicaReader.Read message) {
+    if (replicas.isEmpty() || !nodes.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isFirstSearch = next == 0 && !hasSkipped && message.needsSortedKeys();
+    boolean needsLastResort = isDamaged || sent > replicas.size();
+    return Optional.of(replicas.get(next++ % replicas.size()))
+        .filter(it -> !isFirstSearch)
+        .filter(it -> needsLastResort || messenger.membership().isResponsive(it.node()));
   }
 
   @Override
@@ -209,6 +226,8 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       return failed(ReplyBudget.EXHAUSTED);
     }
     read = read.continueFrom(reply.next(), reply.upTo()).withMaxBytes(bytes);
+    // Stays with the replica that has answered.
+    next = Math.max(0, next - 1);
     isResentImmediately = true;
     return Optional.empty();
   }

@@ -76,8 +76,10 @@ public final class Reads {
    * @param remoteLookups queries sent to the indexes of other nodes
    * @param overdueLookups queries whose reply was so late that other nodes were tried
    * @param chunkReads reads of one chunk, open or sealed
+   * @param isStalled whether a read of this node's disk is overdue
    */
-  public record Stats(long remoteLookups, long overdueLookups, long chunkReads) {}
+  public record Stats(
+      long remoteLookups, long overdueLookups, long chunkReads, boolean isStalled) {}
 
   /** Maximum bytes that one get needs: the largest inline value, its key and its frames. */
   private final int maxBytesPerGet;
@@ -116,7 +118,9 @@ public final class Reads {
         ValueLimits.from(ringo).inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
     byName = new RequestsByName(member.catalog(), chunks);
     gets = new Gets(chunks, sealed.reads(), sealed, member.view(), this);
-    valueReader = new BlobReader(member.transport(), BlobNodes.of(member.view(), member.rpc()));
+    valueReader =
+        new BlobReader(
+            member.transport(), BlobNodes.of(member.view(), member.rpc()), member.rpc().hedges());
   }
 
   /** Returns the first page of a key's entries. */
@@ -331,14 +335,9 @@ public final class Reads {
         .map(ReplicaId::node);
   }
 
-  /**
-   * Returns this node if it is in sync, and otherwise the reachable in-sync ones in random order.
-   */
+  /** Returns this node if it is in sync, and then the reachable in-sync ones in random order. */
   private List<NodeId> holders(ChunkId chunk) {
-    Optional<NodeId> own = ownInSync(chunk);
-    if (own.isPresent()) {
-      return List.of(own.get());
-    }
+
     List<NodeId> nodes = new ArrayList<>();
     member
         .catalog()
@@ -347,6 +346,7 @@ public final class Reads {
         .ifPresent(state -> state.inSync().forEach(it -> nodes.add(it.node())));
     nodes.retainAll(member.view().membership().reachable());
     Collections.shuffle(nodes, ThreadLocalRandom.current());
+    ownInSync(chunk).ifPresent(own -> nodes.add(0, own));
     return nodes;
   }
 
@@ -409,6 +409,10 @@ public final class Reads {
   }
 
   public Stats stats() {
-    return new Stats(sealed.nodes().sent(), sealed.nodes().overdue(), sealed.reads().count());
+    return new Stats(
+        sealed.nodes().sent(),
+        sealed.nodes().overdue(),
+        sealed.reads().count(),
+        sealed.reads().isStalled());
   }
 }

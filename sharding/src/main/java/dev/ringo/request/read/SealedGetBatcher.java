@@ -68,7 +68,7 @@ final class SealedGetBatcher extends Batcher<ReadReply, KeyRead<ReadReply>> {
   protected void send(long number, List<KeyRead<ReadReply>> gets) {
     if (number == lastSent) {
       skipNode(UNRESPONSIVE);
-    } else if (!messenger().membership().isFirstNodeReachable(chunk)) {
+    } else if (!messenger().membership().isFirstNodeResponsive(chunk)) {
       completeBatch(List.of(), FALL_BACK);
     } else if (skipsNode()) {
       completeBatch(List.of(), whileSkipped);

@@ -1,5 +1,6 @@
 package dev.ringo.request.table;
 
+import dev.ringo.cluster.Membership;
 import dev.ringo.replica.read.TableReadRequest;
 import dev.ringo.request.Messenger;
 import dev.ringo.ring.ChunkId;
@@ -27,7 +28,8 @@ final class AnyReadBatcher extends ReadBatcher {
       attempt++;
     }
     lastAsked = request;
-    List<NodeId> nodes = messenger().membership().nearest(chunk());
+    Membership members = messenger().membership();
+    List<NodeId> nodes = members.nearest(chunk()).stream().filter(members::isResponsive).toList();
     int next = Math.floorMod(attempt, nodes.size() + 1);
     wasOwner = next == nodes.size();
     if (wasOwner) {

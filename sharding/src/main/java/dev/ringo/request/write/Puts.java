@@ -115,7 +115,9 @@ public final class Puts {
         .receive(upload, pusher.push(upload, () -> expectedReplicas(domain)));
   }
 
-  /** Returns the other nodes on which the ring places the domain's newest known chunk. */
+  /**
+   * Returns the other responsive nodes on which the ring places the domain's newest known chunk.
+   */
   private List<NodeId> expectedReplicas(DomainName domain) {
     Membership members = view.membership();
     NodeId self = view.ownNode().orElseThrow();
@@ -126,7 +128,7 @@ public final class Puts {
                     .ring()
                     .placementOfNew(chunk.id(), chunks.policy(domain).replicas().of(chunk))
                     .stream())
-        .filter(node -> !node.equals(self) && members.reachable().contains(node))
+        .filter(node -> !node.equals(self) && members.isResponsive(node))
         .toList();
   }
 

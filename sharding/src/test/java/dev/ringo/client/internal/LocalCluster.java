@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
@@ -326,6 +327,19 @@ public final class LocalCluster implements AutoCloseable {
         .atMost(AWAIT_TIMEOUT)
         .until(() -> isSuspended(actor));
     return () -> actor.resume(null);
+  }
+
+  /** Suspends a system actor for good, and returns the number of messages that wait for it. */
+  IntSupplier suspendAndCount(int i, String name) throws Exception {
+    ActorRefWithCell actor =
+        (ActorRefWithCell)
+            await(
+                system(i)
+                    .classicSystem()
+                    .actorSelection("/system/" + name)
+                    .resolveOne(AWAIT_TIMEOUT));
+    suspend(i, name);
+    return actor.underlying()::numberOfMessages;
   }
 
   /**

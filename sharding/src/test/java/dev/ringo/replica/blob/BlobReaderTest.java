@@ -17,6 +17,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.throttle.HedgeBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +88,8 @@ final class BlobReaderTest extends NodesWithBlobs {
           }
         };
     ByteString read =
-        new BlobReader(DataTransport.get(testKit.system()), nodes)
+        new BlobReader(
+                DataTransport.get(testKit.system()), nodes, new HedgeBudget(testKit.system()))
             .stream(
                     ChunkId.of(0, DomainName.of("d")),
                     value,
@@ -100,5 +102,52 @@ final class BlobReaderTest extends NodesWithBlobs {
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
     assertThat(read.toArray()).isEqualTo(bytes);
+  }
+
+  /** Returns the blocks of a value that nodes 1 and 2 should have. No request times out. */
+  private BlobBlocks blocksOf(byte[] bytes) {
+    ValueDigest digest = new ValueDigest();
+    digest.add(ByteBuffer.wrap(bytes));
+    BlobHost.Pull pull =
+        new BlobHost.Pull(
+            CHUNK,
+            List.of(),
+            digest.describe(new EntryId(1)),
+            List.of(node(1), node(2)),
+            false,
+            false,
+            testKit.system().ignoreRef());
+    return new BlobBlocks(
+        DataTransport.get(testKit.system()),
+        nodes,
+        Duration.ofHours(1),
+        pull,
+        (node, wrong) -> false);
+  }
+
+  @Test
+  void aLateBlockAndTheNextOneComeFromTheSecondNode() {
+    byte[] bytes = random(3);
+    hosts.put(node(1), testKit.system().ignoreRef());
+    hosts.put(node(2), hostWith(bytes));
+    BlobBlocks blocks = blocksOf(bytes);
+
+    assertThat(blocks.getHedged(0, new HedgeBudget(testKit.system())))
+        .succeedsWithin(LIMIT)
+        .isEqualTo(bytes);
+    assertThat(blocks.get(0)).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void aDemotedNodeIsTheLastResort() {
+    byte[] bytes = random(3);
+    demoted.add(node(1));
+    hosts.put(node(1), testKit.system().ignoreRef());
+    hosts.put(node(2), hostWith(bytes));
+    assertThat(blocksOf(bytes).get(0)).succeedsWithin(LIMIT);
+
+    hosts.put(node(1), hostWith(bytes));
+    hosts.put(node(2), hostWith(new byte[0]));
+    assertThat(blocksOf(bytes).get(0)).succeedsWithin(LIMIT);
   }
 }

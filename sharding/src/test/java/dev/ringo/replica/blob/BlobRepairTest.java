@@ -18,6 +18,7 @@ import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
+import dev.ringo.throttle.HedgeBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,7 +35,8 @@ final class BlobRepairTest extends NodesWithBlobs {
 
   private CompletionStage<ByteString> stream(
       BlobRef value, long from, long to, NodeId... replicas) {
-    return new BlobReader(DataTransport.get(testKit.system()), nodes)
+    return new BlobReader(
+            DataTransport.get(testKit.system()), nodes, new HedgeBudget(testKit.system()))
         .stream(CHUNK, value, List.of(replicas), List.of(replicas)::contains, from, to)
             .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), testKit.system());
   }

@@ -24,10 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +48,7 @@ public abstract class NodesWithBlobs {
 
   final Map<NodeId, ActorRef<BlobHost.Command>> hosts = new HashMap<>();
 
+  final Set<NodeId> demoted = new HashSet<>();
   final BlobNodes nodes =
       new BlobNodes() {
         @Override
@@ -56,6 +59,11 @@ public abstract class NodesWithBlobs {
         @Override
         public List<NodeId> nearest(ChunkId chunk) {
           return List.copyOf(hosts.keySet());
+        }
+
+        @Override
+        public boolean isResponsive(NodeId node) {
+          return !demoted.contains(node);
         }
       };
 

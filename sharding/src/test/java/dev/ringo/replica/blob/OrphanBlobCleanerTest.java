@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -219,5 +221,20 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
 
     blobs.unchecked().setOpen(CHUNK, false, Runnable::run);
     assertThat(blobs.unchecked().chunks()).isEmpty();
+  }
+
+  /** The same threads spool uploads, which must not wait for these syncs. */
+  @Test
+  void theMarkersOfManyNewChunksTakeOneThread() throws IOException {
+    BlobFiles blobs = new BlobFiles(root);
+    Queue<Runnable> disk = new ArrayDeque<>();
+    for (int i = 0; i < 3; i++) {
+      blobs.unchecked().setOpen(ChunkId.of(i, DomainName.of("d")), true, disk::add);
+    }
+    for (int i = 0; i < 3; i++) {
+      assertThat(disk).hasSize(1);
+      disk.remove().run();
+    }
+    assertThat(blobs.unchecked().chunks()).hasSize(3);
   }
 }

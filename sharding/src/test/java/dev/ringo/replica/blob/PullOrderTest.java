@@ -140,4 +140,17 @@ final class PullOrderTest {
     host.tell(new Pull(CHUNK, List.of(), value(20), List.of(), false, false, pulled.ref()));
     assertThat(asks(1)).allMatch(it -> it.name().equals(value(20).name()) && !it.isBackground());
   }
+
+  @Test
+  void theBacklogOfAStoreThatFinishesNoPullIsBounded() {
+    PullQueue queue = new PullQueue(PARALLELISM);
+    int accepted = 0;
+    for (int i = 0; i < 2_000; i++) {
+      accepted +=
+          queue.add(new Pull(CHUNK, List.of(), value(i), List.of(), true, false, pulled.ref()))
+              ? 1
+              : 0;
+    }
+    assertThat(accepted).isEqualTo(1_000);
+  }
 }

@@ -249,9 +249,12 @@ final class ReplicaHostTest {
           new ReplicaReader.ConfirmEpoch(
               replica(1), chunk.id(), new Protocol.Confirm(epoch(1), round), answers.ref()));
     }
-    assertThat(answers.receiveSeveralMessages(2, LIMIT))
+    assertThat(answers.receiveSeveralMessages(3, LIMIT))
         .extracting(ReplicaReader.EpochConfirmed::confirmed)
-        .containsExactly(new Protocol.Confirmed(epoch(2), 2), new Protocol.Confirmed(epoch(1), 3));
+        .containsExactly(
+            new Protocol.Confirmed(Epoch.NONE, 1),
+            new Protocol.Confirmed(epoch(2), 2),
+            new Protocol.Confirmed(epoch(1), 3));
   }
 
   @Test

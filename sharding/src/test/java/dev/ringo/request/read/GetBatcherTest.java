@@ -27,7 +27,9 @@ final class GetBatcherTest {
   private static final Epoch EPOCH = new Epoch(3, 1);
   private static final List<ReplicaId> REPLICAS = List.of(replica(), replica(), replica());
 
-  private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
+  private final RecordingMessenger messenger =
+      new RecordingMessenger(
+          Duration.ZERO, REPLICAS.stream().map(ReplicaId::node).toArray(NodeId[]::new));
   private final GetBatcher batcher =
       new GetBatcher(new GetBatcher.Key(DomainName.of("d"), 0, 1, false), messenger);
   private final long now = System.nanoTime();

@@ -6,8 +6,10 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;
+import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.RecordingMessenger;
 import dev.ringo.retention.RetentionPolicy;
@@ -143,7 +145,11 @@ final class PendingChunkReadTest {
     Set<NodeId> reachable = Set.of(nodes.get(0), nodes.get(2));
     Membership some =
         new Membership(all.ring(), Map.of(), all.hosts(), Map.of(), Set.of(), reachable, false);
-    PendingChunkRead pending = PendingChunkRead.ofOtherReplicas(some, read, chunks, budget);
+    PendingChunkRead pending =
+        PendingChunkRead.ofReplicas(some, read, true, chunks, budget)
+            .preferring(
+                List.of(new ReplicaId(nodes.get(0), 1, 1), new ReplicaId(nodes.get(2), 1, 1)))
+            .skippingFirst();
 
     nodes.forEach(node -> pending.send(1, messenger));
 
@@ -155,5 +161,28 @@ final class PendingChunkReadTest {
     Failure failure = afterDamage(Selection.ALL);
     assertThat(failure.reason()).isEqualTo(Reason.DAMAGED);
     assertThat(failure.message()).contains("2:7").contains("2:8");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNAVAILABLE,false", "DAMAGED,true"})
+  void aDemotedReplicaIsTheLastResort(ReadStatus status, boolean isAsked) {
+    GetOptions options = GetOptions.within(Duration.ofSeconds(1));
+    ReadRequest read =
+        new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
+    ReplicaId fast = new ReplicaId(NodeId.random(), 1, 1);
+    ReplicaId slow = new ReplicaId(NodeId.random(), 1, 1);
+    RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO, fast.node(), slow.node());
+    messenger.demoted.add(slow.node());
+    PendingChunkRead pending =
+        PendingChunkRead.ofOwner(read, null, budget).preferring(List.of(fast, slow));
+
+    pending.send(1, messenger);
+    assertThat(pending.outcomeOf(ReadReply.failed(1, status))).isEmpty();
+    pending.send(1, messenger);
+
+    assertThat(messenger.toOwners)
+        .map(sent -> ((ReplicaReader.Read) sent).replica())
+        .isEqualTo(List.of(Optional.of(fast), Optional.of(slow).filter(any -> isAsked)));
   }
 }

@@ -105,4 +105,14 @@ final class SealedGetBatcherTest {
     assertThat(get).isCompletedWithValue(SealedGetBatcher.FALL_BACK);
     assertThat(alone.toOwnersNodes).isEmpty();
   }
+
+  @Test
+  void aDemotedNodeIsNotAsked() {
+    messenger.demoted.addAll(messenger.members);
+    CompletableFuture<ReadReply> get = get(1);
+    batcher.trySend(1, System.nanoTime());
+
+    assertThat(get).isCompletedWithValue(SealedGetBatcher.FALL_BACK);
+    assertThat(messenger.toOwnersNodes).isEmpty();
+  }
 }

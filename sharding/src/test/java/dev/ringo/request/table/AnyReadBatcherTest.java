@@ -61,4 +61,16 @@ final class AnyReadBatcherTest {
     }
     assertThat(batcher.trySend(4, now)).isFalse();
   }
+
+  @Test
+  void aDemotedNodeIsNotAsked() {
+    messenger.demoted.add(ONE);
+    assertThat(read()).isNotDone();
+    for (int i = 1; i <= 2; i++) {
+      batcher.trySend(i, now);
+      batcher.onReply(TableValues.failed(i, ReadStatus.NO_REPLICA));
+    }
+    assertThat(messenger.nodes).containsExactly(OTHER);
+    assertThat(messenger.toOwners).hasSize(1);
+  }
 }

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReadBatcherTest {
 
@@ -36,7 +38,9 @@ final class ReadBatcherTest {
   private List<ReplicaId> replicas = List.of(replica(), replica(), replica());
   private final ReplicaId owners = replicas.get(0);
 
-  private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
+  private final RecordingMessenger messenger =
+      new RecordingMessenger(
+          Duration.ZERO, replicas.stream().map(ReplicaId::node).toArray(NodeId[]::new));
   private final ReadBatcher batcher = new ReadBatcher(TABLE, ChunkId.of(0, TABLE), messenger);
   private long now = System.nanoTime();
 
@@ -126,6 +130,7 @@ final class ReadBatcherTest {
 
     messenger.toReplicas.clear();
     ReplicaId added = replica();
+    messenger.members.add(added.node());
     replicas = List.of(owners, added);
     CompletableFuture<FetchResult<byte[]>> third = read(3);
     answer(3);
@@ -169,5 +174,21 @@ final class ReadBatcherTest {
     assertThat(messenger.toOwners).hasSize(1);
     confirm(2, other, EPOCH);
     assertThat(second).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"absent", "demoted", "loading"})
+  void theOwnerIsAskedWithoutATimeoutIfAReplicaIs(String state) {
+    ReplicaId other = firstRead();
+    CompletableFuture<FetchResult<byte[]>> second = read(2);
+    switch (state) {
+      case "absent" -> messenger.members.remove(other.node());
+      case "demoted" -> messenger.demoted.add(other.node());
+      default -> confirm(2, other, Epoch.NONE);
+    }
+    answer(2);
+
+    assertThat(second).isNotDone();
+    assertThat(messenger.toOwners).hasSize(1);
   }
 }

@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
  */
 final class SimulatedGet {
 
-  private static final int HEDGE_MILLIS = 30;
+  private static final int OVERDUE_MILLIS = 30;
   private static final int MAX_WAIT_MILLIS = 300;
   private static final int MAX_PAGES = 2_000;
   private static final Comparator<LogEntry> LOG_ORDER =
@@ -244,8 +244,13 @@ final class SimulatedGet {
           node.number(),
           () -> node + " receives " + search,
           () -> serve(node, known));
+      // The budget allows only some hedges.
+      if (world.random.nextBoolean()) {
+        world.timeline.schedule(
+            world.random.nextInt(OVERDUE_MILLIS), () -> "hedge timer", step(round::onLate));
+      }
       world.timeline.schedule(
-          HEDGE_MILLIS, () -> "hedge timer", step(() -> round.onOverdue(node.id())));
+          OVERDUE_MILLIS, () -> "overdue timer", step(() -> round.onOverdue(node.id())));
       world.timeline.schedule(
           MAX_WAIT_MILLIS, () -> "timeout", step(() -> round.onFailure(node.id())));
     }
