@@ -19,6 +19,9 @@ final class InSyncRule {
   /** It grows at most to this multiple, where the failure detector takes over. */
   private static final int MAX_GROWTH = 5;
 
+  /** A node that warms up gets the maximum lag divided by this to load or create a replica. */
+  private static final int LOADING_DIVISOR = 20;
+
   private final Ownership ownership;
   private final ReplicaTracker tracker;
   private final long maxLag;
@@ -43,7 +46,9 @@ final class InSyncRule {
         ownership.state().inSync().size() > tracker.minInSync() && !ownership.isClosed();
     boolean isUrgent = false;
     for (Progress replica : tracker.all()) {
-      lags.computeIfAbsent(replica, ReplicaLag::new).observe(ownership, now, tolerated);
+      boolean isLoading = replica.match == 0 && nodes.isWarmingUp(replica.replica);
+      lags.computeIfAbsent(replica, ReplicaLag::new)
+          .observe(ownership, now, isLoading ? tolerated / LOADING_DIVISOR : tolerated);
       isUrgent |=
           isInSync(replica)
               ? refusesEntries(replica) || (hasSpare && isBehind(replica) && isDemoted(replica))

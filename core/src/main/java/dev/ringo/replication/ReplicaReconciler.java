@@ -33,6 +33,9 @@ public final class ReplicaReconciler {
     /** Whether a replica's store is reachable, and neither slow nor stopping. */
     boolean isResponsive(ReplicaId replica);
 
+    /** Whether a replica's node has only just joined a running cluster. */
+    boolean isWarmingUp(ReplicaId replica);
+
     /** See {@link SlownessRule#typicalLatency}. */
     long typicalLatency();
 

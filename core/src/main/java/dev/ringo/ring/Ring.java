@@ -205,6 +205,11 @@ public final class Ring {
     return owners.isPresent() ? owners.get().ownerOf(shard) : nodes.get(shardOwners[shard]);
   }
 
+  /** Whether a node is on the ring, and does not leave its shards to better ones. */
+  public boolean isOwner(NodeId node) {
+    return owners.orElse(this).hosts.containsKey(node);
+  }
+
   /** Returns the nodes that are slow or stopping, also those that have left the ring. */
   public Set<NodeId> demoted() {
     return demoted;

@@ -38,6 +38,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   private final Map<ReplicaId, SlownessRule> rules = new HashMap<>();
   private final Map<ReplicaId, Long> probeStarts = new HashMap<>();
   private final Set<ReplicaId> stopping = new HashSet<>();
+  private final Set<ReplicaId> warmingUp = new HashSet<>();
   private long now;
 
   /** The time between puts, of which one is in flight. */
@@ -121,6 +122,17 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     reconciler.advance();
     decide();
     assertThat(ownership.uncommittedBytes()).isZero();
+  }
+
+  @Test
+  void aReturningNodeLoadsItsReplicaBeforeAPutWaitsForIt() {
+    warmingUp.add(C);
+    match(0, C);
+    setLatency(NEVER, C);
+    assertThat(run(MAX_LAG)).isLessThanOrEqualTo(TICK);
+    setLatency(FAST, C);
+    run(TICK);
+    assertInSync(A, B, C);
   }
 
   @Test
@@ -374,6 +386,11 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Override
   public boolean isResponsive(ReplicaId replica) {
     return !isUnreachable(replica) && !ruleOf(replica).isSlow() && !stopping.contains(replica);
+  }
+
+  @Override
+  public boolean isWarmingUp(ReplicaId replica) {
+    return warmingUp.contains(replica);
   }
 
   @Override

@@ -187,7 +187,7 @@ public record Membership(
     Set<Member> unreachable = Set.copyOf(state.getUnreachable());
     for (Member member : byAge(state)) {
       Optional<NodeId> node = nodeOf(member.getRoles());
-      if (isOut(member)) {
+      if (isOut(member) || image.downed().contains(Members.uidOf(member))) {
         continue;
       }
       isStable &= !isJoining(member) && !unreachable.contains(member);

@@ -60,6 +60,11 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   }
 
   @Override
+  public boolean isWarmingUp(ReplicaId replica) {
+    return !world.nodeOf(replica).isServing();
+  }
+
+  @Override
   public long typicalLatency() {
     return node.slowness.typicalLatency();
   }
