@@ -57,14 +57,23 @@ final class InSyncRule {
     return isUrgent;
   }
 
-  /** Proposes the next change, if one is due. Must follow {@link #observe}. */
-  void advance() {
+  /**
+   * Proposes the next change, if one is due. Must follow {@link #observe}.
+   *
+   * @param needsSlow whether slow replicas have to be in sync for now, so that a move can finish
+   */
+  void advance(boolean needsSlow) {
     lags.keySet().retainAll(tracker.all());
     boolean isShort =
-        tracker.count(it -> isInSync(it) && isWorking(it)) < tracker.minInSync()
+        tracker.count(it -> isInSync(it) && isWorking(it) && !isStopping(it)) < tracker.minInSync()
             || tracker.hasLoneSurvivor();
     Predicate<Progress> isCandidate =
-        it -> !isInSync(it) && isWorking(it) && (isShort || ownership.isClosed() || !isDemoted(it));
+        it ->
+            !isInSync(it)
+                && isWorking(it)
+                && (((isShort || needsSlow) && !isStopping(it))
+                    || ownership.isClosed()
+                    || !isDemoted(it));
     tracker.all().forEach(it -> it.isAwaited = isCandidate.test(it) && lags.get(it).isClose());
     ownership.reevaluate();
     if (ownership.mayChange()) {
@@ -72,18 +81,25 @@ final class InSyncRule {
           new ArrayList<>(ownership.state().inSync().stream().map(tracker::of).toList());
       tracker.all().stream().filter(isCandidate).filter(this::isComplete).forEach(next::add);
       if (!ownership.isClosed() && next.stream().anyMatch(this::isBehind)) {
-        exclude(next);
+        exclude(next, needsSlow);
       }
       propose(next);
     }
   }
 
-  private void exclude(List<Progress> inSync) {
+  private void exclude(List<Progress> inSync, boolean needsSlow) {
     inSync.removeIf(it -> it.isGone || it.isDamaged || nodes.hasFailed(it.replica));
     List<Progress> slow =
         inSync.stream()
-            .filter(it -> isInSync(it) && isBehind(it) && (!isWorking(it) || isDemoted(it)))
-            .sorted(Comparator.comparing(this::isWorking).thenComparing(Progress::isAvailable))
+            .filter(
+                it ->
+                    isInSync(it)
+                        && (isBehind(it) || isStopping(it))
+                        && (!isWorking(it) || (needsSlow ? isStopping(it) : isDemoted(it))))
+            .sorted(
+                Comparator.comparing(this::isWorking)
+                    .thenComparing(Progress::isAvailable)
+                    .thenComparing(it -> !isStopping(it)))
             .limit(Math.max(0, inSync.size() - tracker.minInSync()))
             .toList();
     inSync.removeAll(slow);
@@ -102,6 +118,17 @@ final class InSyncRule {
 
   private boolean isInSync(Progress replica) {
     return ownership.state().inSync().contains(replica.replica);
+  }
+
+  boolean isSlowButClose(Progress replica) {
+    return isDemoted(replica)
+        && !isStopping(replica)
+        && isWorking(replica)
+        && (isComplete(replica) || lags.get(replica).isClose());
+  }
+
+  private boolean isStopping(Progress replica) {
+    return nodes.isStopping(replica.replica);
   }
 
   private boolean isDemoted(Progress replica) {

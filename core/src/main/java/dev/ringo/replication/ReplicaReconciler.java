@@ -33,6 +33,9 @@ public final class ReplicaReconciler {
     /** Whether a replica's store is reachable, and neither slow nor stopping. */
     boolean isResponsive(ReplicaId replica);
 
+    /** Whether a replica's node has announced a planned stop. */
+    boolean isStopping(ReplicaId replica);
+
     /** Whether a replica's node has only just joined a running cluster. */
     boolean isWarmingUp(ReplicaId replica);
 
@@ -117,7 +120,7 @@ public final class ReplicaReconciler {
     } else if (ownership.hasLog()) {
       ownership.resendChange();
       inSync.observe();
-      inSync.advance();
+      inSync.advance(isMoveHeldUp());
     }
     if (ownership.phase() == Phase.SERVING && !ownership.isChanging()) {
       plannedVersion = ownership.state().version();
@@ -193,11 +196,24 @@ public final class ReplicaReconciler {
         .collect(Collectors.toSet());
   }
 
+  /** Whether a replica could be removed, if only the slow ones were in sync. */
+  private boolean isMoveHeldUp() {
+    return tracker.count(inSync::isSlowButClose) > 0
+        && plan(it -> isVerified(it) || inSync.isSlowButClose(it))
+            .next()
+            .filter(ReplicaPlan.Remove.class::isInstance)
+            .isPresent();
+  }
+
   private ReplicaPlan plan() {
+    return plan(this::isVerified);
+  }
+
+  private ReplicaPlan plan(Predicate<Progress> isVerified) {
     return new ReplicaPlan(
         new ReplicaPlan.Current(
             ownership.replicas(),
-            select(this::isVerified),
+            select(isVerified),
             ownership.learners().keySet(),
             select(it -> it.isGone),
             select(it -> nodes.mayComeBack(it.replica))),

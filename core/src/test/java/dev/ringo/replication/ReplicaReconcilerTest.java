@@ -136,6 +136,27 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Test
+  void aSlowReplicaReturnsBeforeAnotherStops() {
+    setLatency(200, C);
+    run(6_000);
+    assertInSync(A, B);
+    stopping.add(B);
+    run(1_000);
+    assertInSync(A, C);
+  }
+
+  @Test
+  void aSlowReplicaDoesNotHoldUpAMove() {
+    setLatency(200, B);
+    run(6_000);
+    assertInSync(A, C);
+    members.add(0, D);
+    run(2_000);
+    assertThat(ownership.replicas()).containsExactlyInAnyOrder(A, B, D);
+    assertInSync(A, D);
+  }
+
+  @Test
   void stoppingReplicasLeaveAMajority() {
     stopping.addAll(List.of(A, B, C));
     run(1_000);
@@ -386,6 +407,11 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Override
   public boolean isResponsive(ReplicaId replica) {
     return !isUnreachable(replica) && !ruleOf(replica).isSlow() && !stopping.contains(replica);
+  }
+
+  @Override
+  public boolean isStopping(ReplicaId replica) {
+    return stopping.contains(replica);
   }
 
   @Override

@@ -6,7 +6,6 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.DiskFailure;
-import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -206,11 +205,7 @@ public record Membership(
       String host = hostOf(member.getRoles()).orElse("");
       hosts.put(node.get(), host);
       // A node that stops in order to return keeps its replicas while it leaves the Akka cluster.
-      boolean willReturn =
-          image
-              .find(node.get())
-              .filter(it -> it.state() == StoreRegistration.State.STOPPING)
-              .isPresent();
+      boolean willReturn = image.isStopping(node.get());
       if ((member.status().equals(MemberStatus.up()) || willReturn) && !isLeaving) {
         onRing.put(node.get(), member);
       }

@@ -171,6 +171,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   @Override
+  public boolean isStopping(ReplicaId replica) {
+    return view.image().isStopping(replica.node());
+  }
+
+  @Override
   public boolean isWarmingUp(ReplicaId replica) {
     return !view.isSettled() && !view.membership().ring().isOwner(replica.node());
   }

@@ -160,7 +160,12 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
             .limit(Math.max(0, limit - inFlight.size()))
             .collect(Collectors.toSet());
     balanced = moves.isEmpty() && inFlight.isEmpty() ? Optional.of(layout) : Optional.empty();
-    if (moves.isEmpty() || !connectivity.reachesAll(isDraining ? MOVE_TIMEOUT : MAX_PING_AGE)) {
+    // A slow node can wait until it answers promptly, unlike one that is about to stop.
+    boolean isUrgent =
+        isDraining
+            && (membership.isDraining()
+                || membership.ring().nodes().stream().anyMatch(view.image()::isStopping));
+    if (moves.isEmpty() || !connectivity.reachesAll(isUrgent ? MOVE_TIMEOUT : MAX_PING_AGE)) {
       return Future.successful(Set.of());
     }
     moves.forEach(shard -> moving.put(shard, System.nanoTime()));

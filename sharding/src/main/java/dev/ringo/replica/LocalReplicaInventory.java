@@ -87,6 +87,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     HostMetadata metadata =
         HostMetadata.of(
             member.log()::image,
+            member.log()::whenSaved,
             member.catalog().states(),
             Cluster.get(member.system()).selfMember().uniqueAddress().longUid());
     return new NodeResources(

@@ -10,6 +10,8 @@ import dev.ringo.ring.ChunkId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -17,6 +19,7 @@ import java.util.function.Consumer;
 public final class FakeMetadata implements HostMetadata {
 
   private final Map<ChunkId, ChunkState> states = new ConcurrentHashMap<>();
+  private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
   private volatile Consumer<ChunkId> listener = chunk -> {};
 
   public static ChunkState active(
@@ -30,6 +33,17 @@ public final class FakeMetadata implements HostMetadata {
         List.of(outOfSync),
         LogPosition.ORIGIN,
         false);
+  }
+
+  /** Leaves the states unsaved until the result is completed. */
+  public CompletableFuture<Void> holdSaving() {
+    saved = new CompletableFuture<>();
+    return saved;
+  }
+
+  @Override
+  public CompletionStage<Void> whenSaved() {
+    return saved;
   }
 
   public void put(ChunkState state) {

@@ -32,7 +32,7 @@ final class HostMetadataTest {
             .applyTo(MetadataImage.EMPTY, 1)
             .orElseThrow()
             .with(new ChunksImage(ChunksImage.EMPTY.byId().plus(chunk, state)));
-    assertThat(HostMetadata.of(() -> image, null, 7).find(chunk)).contains(state);
-    assertThat(HostMetadata.of(() -> image, null, 8).find(chunk)).isEmpty();
+    assertThat(HostMetadata.of(() -> image, null, null, 7).find(chunk)).contains(state);
+    assertThat(HostMetadata.of(() -> image, null, null, 8).find(chunk)).isEmpty();
   }
 }

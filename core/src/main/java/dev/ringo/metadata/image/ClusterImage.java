@@ -122,6 +122,10 @@ public record ClusterImage(
         .orElse(FormatVersion.FIRST);
   }
 
+  public boolean isStopping(NodeId node) {
+    return find(node).filter(it -> it.state() == State.STOPPING).isPresent();
+  }
+
   public boolean hasJoined(long uid) {
     return findProcess(uid).filter(it -> it.state().hasJoined()).isPresent();
   }

@@ -3,6 +3,8 @@ package dev.ringo.metadata.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -17,6 +19,7 @@ public final class AsyncLogStorage implements LogStorage {
   private final List<byte[]> queued = new ArrayList<>();
   private boolean isReplacement;
   private boolean isScheduled;
+  private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
   private long accepted;
   private volatile long durable;
   private volatile Optional<RuntimeException> failure = Optional.empty();
@@ -56,6 +59,7 @@ public final class AsyncLogStorage implements LogStorage {
     accepted++;
     if (!isScheduled) {
       isScheduled = true;
+      lastBatch = new CompletableFuture<>();
       disk.execute(this::sync);
     }
   }
@@ -63,6 +67,11 @@ public final class AsyncLogStorage implements LogStorage {
   @Override
   public synchronized long pending() {
     return accepted - durable;
+  }
+
+  @Override
+  public CompletionStage<Void> whenDurable() {
+    return lastBatch;
   }
 
   @Override
@@ -82,6 +91,7 @@ public final class AsyncLogStorage implements LogStorage {
     List<byte[]> frames = List.copyOf(queued);
     Consumer<List<byte[]>> write = isReplacement ? file::replace : file::appendAll;
     long end = accepted;
+    CompletableFuture<Void> done = lastBatch;
     queued.clear();
     isReplacement = false;
     isScheduled = false;
@@ -89,6 +99,7 @@ public final class AsyncLogStorage implements LogStorage {
       if (end > durable) {
         write.accept(frames);
         durable = end;
+        done.complete(null);
       }
     };
   }

@@ -1,6 +1,8 @@
 package dev.ringo.metadata.storage;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A sequence of frames. Each write is atomic, and durable unless it is {@link #pending}. After an
@@ -29,4 +31,9 @@ public interface LogStorage {
 
   /** Waits until no write is pending. */
   default void sync() {}
+
+  /** Completes when the writes so far are durable, or never if one fails. Thread-safe. */
+  default CompletionStage<Void> whenDurable() {
+    return CompletableFuture.completedFuture(null);
+  }
 }

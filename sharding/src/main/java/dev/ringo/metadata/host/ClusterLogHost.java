@@ -32,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ final class ClusterLogHost implements LogHost {
 
   private final Set<String> configuredSeeds = new LinkedHashSet<>();
   private Optional<List<MetadataRecord>> applied = Optional.empty();
+  private volatile LogStorage copy;
   private long nextWarningMillis = Long.MIN_VALUE;
 
   ClusterLogHost(ActorSystem<?> system, Executor disk) {
@@ -237,7 +239,13 @@ final class ClusterLogHost implements LogHost {
 
   @Override
   public LogStorage committedStorage() {
-    return files.map(it -> it.committed(disk)).orElse(memory.committed);
+    copy = files.map(it -> it.committed(disk)).orElse(memory.committed);
+    return copy;
+  }
+
+  /** Thread-safe, once the replica is open. */
+  CompletionStage<Void> whenSaved() {
+    return copy.whenDurable();
   }
 
   @Override

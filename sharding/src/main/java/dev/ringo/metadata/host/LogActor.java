@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
@@ -105,6 +106,10 @@ final class LogActor {
         .minimalCompletionStage()
         .handle((done, failure) -> new Call(any -> written.join()))
         .thenAcceptBoth(started, (call, self) -> self.tell(call));
+  }
+
+  CompletionStage<Void> whenSaved() {
+    return host.whenSaved();
   }
 
   Behavior<Object> behavior() {

@@ -116,6 +116,14 @@ public final class MetadataLog implements Extension {
     return state.snapshot().image();
   }
 
+  /**
+   * Completes when the {@link #image} is on this member's disk, or never if that fails. Callbacks
+   * must not block.
+   */
+  public CompletionStage<Void> whenSaved() {
+    return log.whenSaved();
+  }
+
   /** Returns the log offset of the {@link #image}. */
   public long offset() {
     return state.snapshot().position().offset();

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 
 /** Which nodes are present, from Akka Cluster and the metadata log. Thread-safe. */
 public final class ClusterView {
@@ -63,8 +62,8 @@ public final class ClusterView {
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
 
-  /** The nodes that have joined since the cluster was last settled. Their code is still cold. */
-  private Set<NodeId> newcomers = Set.of();
+  /** When nodes have joined, within the rebalance delay. Their code is still cold. */
+  private final Map<NodeId, Long> newcomers = new HashMap<>();
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
@@ -240,19 +239,18 @@ public final class ClusterView {
     Ring known = membership.ring();
     Map<NodeId, NodeProfile> current = profilesOf(nodes);
     Set<NodeId> demoted = image().demoted();
-    Set<NodeId> before = newcomers;
-    // Without chunks, nobody would wait for a newcomer, and its shards would only have to move
-    // later.
-    newcomers =
-        current.keySet().stream()
-            .filter(it -> !known.hosts().containsKey(it) || (before.contains(it) && !isSettled()))
-            .filter(any -> !log.image().chunks().byId().isEmpty())
-            .collect(Collectors.toSet());
-    return known.profiles().equals(current)
-            && known.demoted().equals(demoted)
-            && newcomers.equals(before)
+    long now = System.nanoTime();
+    boolean hasWarmed =
+        newcomers.values().removeIf(since -> now - since > rebalanceDelay.toNanos());
+    // Without chunks, nobody would wait for a newcomer.
+    if (!log.image().chunks().byId().isEmpty()) {
+      current.keySet().stream()
+          .filter(it -> !known.hosts().containsKey(it))
+          .forEach(it -> newcomers.put(it, now));
+    }
+    return known.profiles().equals(current) && known.demoted().equals(demoted) && !hasWarmed
         ? known
-        : Ring.ofProfiles(current, demoted, newcomers, tokensPerNode);
+        : Ring.ofProfiles(current, demoted, newcomers.keySet(), tokensPerNode);
   }
 
   private Map<NodeId, NodeProfile> profilesOf(Map<NodeId, Member> nodes) {

@@ -14,6 +14,8 @@ import dev.ringo.replication.Protocol.ClaimReply;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Handles owners' requests to find or claim this node's replica of a chunk. A claim creates the
@@ -24,6 +26,7 @@ import java.util.Set;
  */
 record ReplicaClaims(
     ActorContext<ReplicaHost.Command> context,
+    Executor host,
     NodeResources node,
     LocalReplicas replicas,
     Set<ChunkId> suspect,
@@ -53,6 +56,21 @@ record ReplicaClaims(
   }
 
   void claim(ClaimReplica command) {
+    decide(command, () -> createOnceSaved(command));
+  }
+
+  /** A recovery from this node alone finds only the chunks that its saved metadata has. */
+  private void createOnceSaved(ClaimReplica command) {
+    Runnable create = () -> open(command.claim().info().id(), command, true);
+    CompletableFuture<Void> saved = node.metadata().whenSaved().toCompletableFuture();
+    if (saved.isDone()) {
+      create.run();
+    } else {
+      saved.minimalCompletionStage().thenRunAsync(() -> decide(command, create), host);
+    }
+  }
+
+  private void decide(ClaimReplica command, Runnable create) {
     Protocol.Claim claim = command.claim();
     ChunkId chunk = claim.info().id();
     Optional<ChunkState> state = node.metadata().find(chunk);
@@ -62,7 +80,7 @@ record ReplicaClaims(
           refuse(command, new Protocol.ClaimRefused(claim.epoch(), state.orElseThrow().epoch()));
       case GONE -> refuse(command, new Protocol.ReplicaGone(claim.epoch()));
       case OPEN -> open(chunk, command, false);
-      case OPEN_OR_CREATE -> open(chunk, command, true);
+      case OPEN_OR_CREATE -> create.run();
     }
   }
 

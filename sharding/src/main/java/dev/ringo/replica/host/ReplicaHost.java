@@ -188,9 +188,16 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       ActorContext<Command> context, NodeResources node, Set<ChunkId> owned, Set<ChunkId> suspect) {
     super(context);
     replicas = new LocalReplicas(context, node, suspect);
-    claims = new ReplicaClaims(context, node, replicas, suspect, new ParkedRequests<>());
-    report = new ReplicaReport(node, owned, node.health());
     ActorRef<Command> self = context.getSelf();
+    claims =
+        new ReplicaClaims(
+            context,
+            step -> self.tell(new Step(step)),
+            node,
+            replicas,
+            suspect,
+            new ParkedRequests<>());
+    report = new ReplicaReport(node, owned, node.health());
     node.metadata().subscribe(chunk -> self.tell(new Step(() -> onStateChanged(chunk))));
     replicas.startAll();
   }

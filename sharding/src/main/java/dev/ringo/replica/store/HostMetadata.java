@@ -6,6 +6,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -27,7 +28,14 @@ public interface HostMetadata {
   /** Calls a listener, which must not block, after a state was added or changed. */
   void subscribe(Consumer<ChunkId> listener);
 
-  static HostMetadata of(Supplier<MetadataImage> current, ChunkStates states, long processUid) {
+  /** Completes when the current states are on this node's disk. */
+  CompletionStage<Void> whenSaved();
+
+  static HostMetadata of(
+      Supplier<MetadataImage> current,
+      Supplier<CompletionStage<Void>> saved,
+      ChunkStates states,
+      long processUid) {
     return new HostMetadata() {
       @Override
       public Optional<ChunkState> find(ChunkId chunk) {
@@ -43,6 +51,11 @@ public interface HostMetadata {
       @Override
       public boolean hasSuccessor(ChunkInfo chunk) {
         return current.get().domains().hasSuccessor(chunk);
+      }
+
+      @Override
+      public CompletionStage<Void> whenSaved() {
+        return saved.get();
       }
 
       @Override

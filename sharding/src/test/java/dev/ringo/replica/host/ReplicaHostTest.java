@@ -38,6 +38,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -161,6 +162,17 @@ final class ReplicaHostTest {
     assertThat(has(chunk)).isTrue();
     list(chunk, 1, 2);
     assertThat(claim(chunk, 1, 2).reply()).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void aReplicaIsCreatedOnlyOnceTheNodeHasSavedItsChunksState() {
+    ChunkInfo chunk = chunk(1);
+    CompletableFuture<Void> saved = metadata.holdSaving();
+    metadata.put(ChunkState.ofNew(chunk, epoch(1), List.of(replica(1))));
+    send(chunk, replica(1), 1, false);
+    assertThat(has(chunk)).isFalse();
+    saved.complete(null);
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Granted.class);
   }
 
   @Test

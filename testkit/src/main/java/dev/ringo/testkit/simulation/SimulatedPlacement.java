@@ -19,6 +19,8 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   /** The nodes that this owner alone takes for failed. */
   private List<Node> suspected = List.of();
 
+  private List<Node> stopping = List.of();
+
   SimulatedPlacement(World world, Chunk chunk, Node node) {
     this.world = world;
     this.chunk = chunk;
@@ -30,6 +32,8 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
       suspected = List.of();
     } else if (world.chance(15)) {
       suspected = world.pick(world.nodes, world.random.nextInt(1, world.nodes.size()));
+    } else if (world.chance(10)) {
+      stopping = world.pick(world.nodes, world.random.nextInt(2));
     }
   }
 
@@ -56,7 +60,14 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean isResponsive(ReplicaId replica) {
-    return !isUnreachable(replica) && !world.nodeOf(replica).slowness.isSlow();
+    return !isUnreachable(replica)
+        && !isStopping(replica)
+        && !world.nodeOf(replica).slowness.isSlow();
+  }
+
+  @Override
+  public boolean isStopping(ReplicaId replica) {
+    return world.hasFaults() && stopping.contains(world.nodeOf(replica));
   }
 
   @Override
