@@ -11,7 +11,9 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Rollover;
 import dev.ringo.replication.Rollover.Fill;
+import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Carries out the {@link Rollover} of an owner's chunk. */
@@ -29,6 +31,8 @@ final class Sealing implements Rollover.Successor {
 
   /** Bytes of user data that this ownership has appended. */
   private long appended;
+
+  private Set<NodeId> demoted = Set.of();
 
   /** A random number, so that replies to an earlier ownership of this entity are ignored. */
   private final long request = ThreadLocalRandom.current().nextLong();
@@ -48,6 +52,7 @@ final class Sealing implements Rollover.Successor {
 
   void appended(long bytes) {
     appended += bytes;
+    allocateNextEarly();
     advance();
   }
 
@@ -55,6 +60,18 @@ final class Sealing implements Rollover.Successor {
   void advance() {
     // If a next chunk exists, this one lost its seal in an unclean election.
     rollover.advance(isListed() ? Fill.FULL : fill());
+  }
+
+  /**
+   * A demoted node may be about to stop with the shard coordinator, and no shard is allocated until
+   * its successor has started.
+   */
+  private void allocateNextEarly() {
+    Set<NodeId> now = chunk.view().membership().ring().demoted();
+    if (!demoted.containsAll(now) && !ownership.isSealed()) {
+      chunk.services().otherOwners().accept(new PrepareChunk(~request, next().id(), onPrepared));
+    }
+    demoted = now;
   }
 
   /** Starts the rollover even if the chunk is not full. */

@@ -33,10 +33,10 @@ final class OpenLoad implements AutoCloseable {
 
   /** The first two use domains of one chunk, and the others a domain that rolls over. */
   enum Kind {
-    OPEN_GET(20),
-    OPEN_PUT(10),
-    SEALED_GET(20),
-    ROLLING_PUT(10),
+    OPEN_GET(10),
+    OPEN_PUT(5),
+    SEALED_GET(10),
+    ROLLING_PUT(5),
     LARGE_GET(1),
     LARGE_PUT(1);
 
