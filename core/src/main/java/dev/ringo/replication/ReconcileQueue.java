@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which chunks a node reports to their owners, and when. A bounded window of chunks is in
@@ -45,8 +46,14 @@ public final class ReconcileQueue {
    * @param survivors number of usable replicas; the lowest goes first
    * @param isMove whether the chunk is fully replicated, and only misplaced
    * @param bytes how much may have to be copied
+   * @param isHandover whether it is a move that a leaving node waits for
    */
-  public record Need(int survivors, Role role, boolean isMove, long bytes) {
+  public record Need(int survivors, Role role, boolean isMove, long bytes, boolean isHandover) {
+
+    public Need(int survivors, Role role, boolean isMove, long bytes) {
+      this(survivors, role, isMove, bytes, false);
+    }
+
     /** The report of a witness seldom leads to a copy of the whole chunk. */
     boolean isLargeRepair() {
       return !isMove && role != Role.WITNESS && bytes >= LARGE_BYTES;
@@ -146,6 +153,7 @@ public final class ReconcileQueue {
   private final Map<ChunkId, Task> tasks = new HashMap<>();
   private final DueQueue<Task> delayed = new DueQueue<>();
   private final Ready largeRepairs = new Ready();
+  private final Ready handovers = new Ready();
   private final Ready others = new Ready();
   private final Set<Task> running = new LinkedHashSet<>();
   private final DueQueue<Task> reports = new DueQueue<>();
@@ -215,7 +223,8 @@ public final class ReconcileQueue {
     boolean isAdmitted = true;
     while (isAdmitted) {
       isAdmitted =
-          admitNext(largeRepairs, limits.largeRepairs() / 2, now)
+          (!isLoneReplicaWaiting() && admitNext(handovers, 0, now))
+              || admitNext(largeRepairs, limits.largeRepairs() / 2, now)
               || admitNext(others, limits.window() / RETRY_SHARE, now);
     }
     List<Task> due = reports.poll(now, limits.window());
@@ -225,6 +234,13 @@ public final class ReconcileQueue {
       task.resendInterval = Math.min(2 * task.resendInterval, longest);
     }
     return due.stream().map(task -> task.chunk).toList();
+  }
+
+  private boolean isLoneReplicaWaiting() {
+    return Stream.of(largeRepairs.fresh, others.fresh)
+        .filter(it -> !it.isEmpty())
+        .map(it -> it.first().need)
+        .anyMatch(it -> !it.isMove() && it.survivors() <= 1);
   }
 
   private boolean admitNext(Ready ready, long retrySlots, long now) {
@@ -251,7 +267,7 @@ public final class ReconcileQueue {
   }
 
   private boolean makeRoomFor(Task task, long now) {
-    if (task.need.isMove() && !largeRepairs.fresh.isEmpty()) {
+    if (task.need.isMove() && !task.need.isHandover() && !largeRepairs.fresh.isEmpty()) {
       // It would take its rate from them.
       return false;
     }
@@ -300,6 +316,9 @@ public final class ReconcileQueue {
   }
 
   private Ready readyOf(Task task) {
+    if (task.need.isHandover()) {
+      return handovers;
+    }
     return task.need.isLargeRepair() ? largeRepairs : others;
   }
 

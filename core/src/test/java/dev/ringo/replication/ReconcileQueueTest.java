@@ -49,6 +49,22 @@ final class ReconcileQueueTest {
   }
 
   @Test
+  void aHandoverWaitsOnlyForLoneReplicas() {
+    offer("large", 100, new Need(2, Role.PRIMARY, false, ReconcileQueue.LARGE_BYTES));
+    offer("small", 100, repair(2));
+    List<ChunkId> lone =
+        offer("lone", 3, new Need(1, Role.PRIMARY, false, ReconcileQueue.LARGE_BYTES));
+    List<ChunkId> leaving = offer("leaving", 100, new Need(3, Role.PRIMARY, true, 0, true));
+    assertThat(queue.poll(0)).doesNotContainAnyElementsOf(leaving);
+    queue.running().forEach(chunk -> queue.remove(chunk, 0));
+    assertThat(queue.poll(0))
+        .hasSize(WINDOW)
+        .contains(lone.get(2))
+        .filteredOn(leaving::contains)
+        .hasSize(MOVES);
+  }
+
+  @Test
   void aChunkThatLosesAnotherReplicaOvertakesTheOthers() {
     List<ChunkId> chunks = offer("d", 100, repair(2));
     queue.remove(queue.poll(0).get(0), 0);

@@ -143,7 +143,14 @@ record WakeRule(
             step ->
                 !(step instanceof ReplicaPlan.AddLearner add)
                     || mayCopyTo(new StoreId(add.node(), add.store()), isOptional))
-        .map(step -> new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
+        .map(
+            step ->
+                new Need(
+                    survivors.size(),
+                    role,
+                    isMove,
+                    replica.entries().entryBytes(),
+                    isMove && !isOptional));
   }
 
   private boolean mayCopyTo(StoreId target, boolean isOptional) {

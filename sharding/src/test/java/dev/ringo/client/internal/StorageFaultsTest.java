@@ -149,6 +149,9 @@ final class StorageFaultsTest {
     rollBack(old);
     start(0);
     start(2);
+    Awaitility.await("the client to find the new leader")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> !Services.of(cluster.system(0)).member().log().isInMinority());
     put(7, 7);
     start(1);
 

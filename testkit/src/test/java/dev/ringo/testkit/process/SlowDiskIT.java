@@ -39,7 +39,7 @@ final class SlowDiskIT {
   private final AtomicInteger keys = new AtomicInteger();
 
   @Test
-  void requestsWaitNeitherForAHeldDiskNorForAPlannedStop() throws Exception {
+  void requestsWaitNeitherForAHeldDiskNorForARestart() throws Exception {
     DiskFaults disks = new DiskFaults(data);
     NodeSpec spec =
         disks
@@ -80,12 +80,17 @@ final class SlowDiskIT {
       await().until(() -> slow.get("/mon/ring/health").path("state").asText().equals("ok"));
 
       ProcessNode leader = leaderOf(nodes);
-      stopUnderLoad(leader, slow);
-      assertThat(leaderOf(cluster.nodes())).isNotSameAs(leader);
+      underLoad(slow, () -> assertThat(leader.terminate()).isZero());
+      underLoad(
+          slow,
+          () -> {
+            cluster.start(spec.withId(leader.id()));
+            cluster.awaitHealthy(LIMIT);
+          });
     }
   }
 
-  private void stopUnderLoad(ProcessNode node, ProcessNode gateway) throws Exception {
+  private void underLoad(ProcessNode gateway, Runnable change) throws Exception {
     ExecutorService clients = Executors.newCachedThreadPool();
     try {
       List<Future<Integer>> running =
@@ -96,11 +101,12 @@ final class SlowDiskIT {
                           () -> {
                             do {
                               putAndGet(gateway, domain, 100);
-                            } while (node.isAlive());
+                            } while (!clients.isShutdown());
                             return domain;
                           }))
               .toList();
-      assertThat(node.terminate()).isZero();
+      change.run();
+      clients.shutdown();
       for (Future<Integer> client : running) {
         putAndGet(gateway, client.get(), 1_000_000);
       }
