@@ -153,11 +153,14 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
         .isInstanceOf(Granted.class);
 
     metadata.put(FakeMetadata.active(PARTITION, later, List.of(next)));
-    quarantine(REPLICA, later);
+    // Repeated, as by an owner: the node ignores a drop while it checks the previous one.
     Awaitility.await()
         .atMost(LIMIT)
         .until(
-            () -> directory.toFile().list((in, name) -> name.startsWith("damaged.")).length == 1);
+            () -> {
+              quarantine(REPLICA, later);
+              return directory.toFile().list((in, name) -> name.startsWith("damaged.")).length == 1;
+            });
     assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
     restart();
     assertThat(claim(REPLICA, later).reply()).isInstanceOf(ReplicaGone.class);
