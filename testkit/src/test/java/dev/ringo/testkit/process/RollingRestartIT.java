@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restart of a cluster, node by node and under load. */
-@Tag("system")
+@Tag("nightly")
 final class RollingRestartIT {
 
   private static final int WRITERS = 4;

@@ -36,6 +36,7 @@ final class MetadataScenarioTest {
   }
 
   @Test
+  @Tag("nightly")
   void aVoterThatForgetsItsLastWritesIsCaught() {
     Consumer<MetadataNode> lyingDisk =
         node -> node.overwrite(node.votes, node.votes.read().stream().limit(2).toList());
