@@ -227,12 +227,7 @@ final class SalvageTest {
 
   @Test
   void theWritesOfForgottenNodesComeBackButUndoNothing() throws IOException {
-    // The small window gives the imported entries new ids.
-    start(
-        3,
-        "ringo.domain.deduplication-window=2",
-        "ringo.compaction.delay=300ms",
-        "ringo.compaction.seal-garbage=250000");
+    start(3, "ringo.compaction.delay=300ms", "ringo.compaction.seal-garbage=250000");
     await(cluster.client(via).create(DELETED, CreateOptions.within(TIMEOUT)));
     put("continued", "1");
     putObject("removed", LARGE);
@@ -250,7 +245,9 @@ final class SalvageTest {
     cluster.crash(1);
     Path lost = stopAndCopy(0, "lost");
     via = 2;
-    cluster.restart(via);
+    // The small window gives the imported entries new ids. Before, it could have made the outcome
+    // of a put that was resent after the crash unknown.
+    cluster.restart(via, "ringo.domain.deduplication-window=2");
     List<String> missing =
         Awaitility.await()
             .atMost(TIMEOUT)
