@@ -15,11 +15,13 @@ final class ParkedRequests<R> {
 
   private final Map<ChunkId, R> requests = new LinkedHashMap<>();
 
-  void park(ChunkId chunk, R request) {
-    requests.put(chunk, request);
+  /** Returns false if the request replaces an earlier one. */
+  boolean park(ChunkId chunk, R request) {
+    boolean isFirst = requests.put(chunk, request) == null;
     if (requests.size() > MAX_CHUNKS) {
       requests.remove(requests.keySet().iterator().next());
     }
+    return isFirst;
   }
 
   Optional<R> take(ChunkId chunk) {

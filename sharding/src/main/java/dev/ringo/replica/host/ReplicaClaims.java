@@ -23,6 +23,8 @@ import java.util.concurrent.Executor;
  *
  * @param suspect receives the chunks whose owner claims a different replica from the one the node
  *     has
+ * @param parked the claims that are ahead of the metadata image
+ * @param unsaved the claims that wait until the image is on disk
  */
 record ReplicaClaims(
     ActorContext<ReplicaHost.Command> context,
@@ -30,7 +32,8 @@ record ReplicaClaims(
     NodeResources node,
     LocalReplicas replicas,
     Set<ChunkId> suspect,
-    ParkedRequests<ClaimReplica> parked) {
+    ParkedRequests<ClaimReplica> parked,
+    ParkedRequests<ClaimReplica> unsaved) {
 
   void find(FindReplica request) {
     ChunkId chunk = request.chunk();
@@ -61,12 +64,23 @@ record ReplicaClaims(
 
   /** A recovery from this node alone finds only the chunks that its saved metadata has. */
   private void createOnceSaved(ClaimReplica command) {
-    Runnable create = () -> open(command.claim().info().id(), command, true);
+    ChunkId chunk = command.claim().info().id();
     CompletableFuture<Void> saved = node.metadata().whenSaved().toCompletableFuture();
     if (saved.isDone()) {
-      create.run();
+      open(chunk, command, true);
+    } else if (unsaved.park(chunk, command)) {
+      saved
+          .minimalCompletionStage()
+          .thenRunAsync(
+              () -> unsaved.take(chunk).ifPresent(latest -> onSaved(command, latest)), host);
+    }
+  }
+
+  private void onSaved(ClaimReplica first, ClaimReplica latest) {
+    if (latest.claim().epoch().equals(first.claim().epoch())) {
+      decide(latest, () -> open(latest.claim().info().id(), latest, true));
     } else {
-      saved.minimalCompletionStage().thenRunAsync(() -> decide(command, create), host);
+      claim(latest);
     }
   }
 

@@ -196,6 +196,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
             node,
             replicas,
             suspect,
+            new ParkedRequests<>(),
             new ParkedRequests<>());
     report = new ReplicaReport(node, owned, node.health());
     node.metadata().subscribe(chunk -> self.tell(new Step(() -> onStateChanged(chunk))));

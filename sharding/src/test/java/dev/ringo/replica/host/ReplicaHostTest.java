@@ -170,7 +170,9 @@ final class ReplicaHostTest {
     CompletableFuture<Void> saved = metadata.holdSaving();
     metadata.put(ChunkState.ofNew(chunk, epoch(1), List.of(replica(1))));
     send(chunk, replica(1), 1, false);
+    send(chunk, replica(1), 1, false);
     assertThat(has(chunk)).isFalse();
+    assertThat(saved.getNumberOfDependents()).as("claims in memory").isOne();
     saved.complete(null);
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Granted.class);
   }
