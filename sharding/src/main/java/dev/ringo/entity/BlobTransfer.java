@@ -3,7 +3,6 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -124,14 +123,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     number = task.number();
     onLocated = context.messageAdapter(ReplicaNodes.class, Located::new);
     onPulled = context.messageAdapter(BlobHost.Pulled.class, Pulled::new);
-    context
-        .getSystem()
-        .eventStream()
-        .tell(
-            new EventStream.Subscribe<>(
-                Announcements.ShardMoved.class,
-                context.messageAdapter(
-                    Announcements.ShardMoved.class, it -> new OwnersMoved(it.shard()))));
+    Announcements.ShardMoved.subscribe(context, OwnersMoved::new);
     timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ZERO, TICK);
   }
 

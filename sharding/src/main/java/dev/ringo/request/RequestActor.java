@@ -3,7 +3,6 @@ package dev.ringo.request;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
-import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -155,14 +154,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
         .tell(
             Subscribe.create(
                 context.messageAdapter(MemberRemoved.class, MemberLost::new), MemberRemoved.class));
-    context
-        .getSystem()
-        .eventStream()
-        .tell(
-            new EventStream.Subscribe<>(
-                Announcements.ShardMoved.class,
-                context.messageAdapter(
-                    Announcements.ShardMoved.class, it -> new OwnersMoved(it.shard()))));
+    Announcements.ShardMoved.subscribe(context, OwnersMoved::new);
   }
 
   static Behavior<Command> create(

@@ -6,6 +6,8 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
+import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
@@ -18,6 +20,7 @@ import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.ring.NodeProfile;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
+import java.util.function.IntFunction;
 
 /**
  * What nodes tell all members: that they are leaving, are full or have a broken disk, and that a
@@ -34,7 +37,15 @@ public final class Announcements {
    * Says that a shard has left the region at an address. Cluster Sharding may have dropped the
    * requests so far, and buffers later ones. Published on each member's event stream.
    */
-  public record ShardMoved(int shard, Address from) implements ControlMessage {}
+  public record ShardMoved(int shard, Address from) implements ControlMessage {
+
+    /** Sends an actor a message for each shard that moves, until the actor stops. */
+    public static <T> void subscribe(ActorContext<T> actor, IntFunction<T> message) {
+      ActorRef<ShardMoved> adapter =
+          actor.messageAdapter(ShardMoved.class, it -> message.apply(it.shard()));
+      actor.getSystem().eventStream().tell(new EventStream.Subscribe<>(ShardMoved.class, adapter));
+    }
+  }
 
   private volatile long shardLeftNanos = System.nanoTime();
   private volatile Runnable listener = () -> {};
