@@ -122,8 +122,16 @@ final class Leadership {
    * Raft's own heartbeats would wait for the disks.
    */
   void readIndex(String address, RequestId request) {
+    boolean isInFlight = !reads.isEmpty();
+    Peers.putBounded(reads, request, reads.getOrDefault(request, new Read(address, round + 1)));
+    if (!isInFlight) {
+      beginRound();
+    }
+  }
+
+  /** One round serves all waiting reads, so that an overload adds no messages. */
+  private void beginRound() {
     round++;
-    Peers.putBounded(reads, request, reads.getOrDefault(request, new Read(address, round)));
     for (VoterId voter : raft.effectiveVoters()) {
       peers
           .addressOf(voter, log.current().cluster())
@@ -150,6 +158,9 @@ final class Leadership {
           }
         });
     reads.values().removeIf(read -> read.round() <= byMajority);
+    if (byMajority == round && !reads.isEmpty()) {
+      beginRound();
+    }
   }
 
   /**
@@ -166,6 +177,13 @@ final class Leadership {
       waiting.keySet().forEach(address -> outbox.accept(address, heartbeat()));
     }
     return !status.equals(before) || !status.voters().learners().isEmpty() || isHandingOver;
+  }
+
+  /** Replaces a round that may be lost. */
+  void onHeartbeat() {
+    if (!reads.isEmpty()) {
+      beginRound();
+    }
   }
 
   /** Takes the next step of the {@link VoterPlan}. */

@@ -202,6 +202,7 @@ final class LocalVoter {
     suspicion = suspicion.flatMap(it -> it.dueMillis() > now ? Optional.of(it) : it.next());
     if (isHeartbeatDue) {
       running.retryFirstElection();
+      leadership.ifPresent(Leadership::onHeartbeat);
     }
     if (state.appendedBytes() >= settings.snapshotBytes() || log.hasReleasedKey()) {
       running.compact();

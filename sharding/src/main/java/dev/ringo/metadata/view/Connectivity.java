@@ -11,6 +11,7 @@ import dev.ringo.extension.PermanentActor;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ public final class Connectivity {
   private static final Duration PING_INTERVAL = Duration.ofMillis(100);
   private static final Duration PING_WINDOW = Duration.ofSeconds(2);
 
+  /** The time after which a ping counts as lost. Until then, its node gets no other. */
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+
   private sealed interface Command permits Ping, Pong, Tick {}
 
   /** {@code sentNanos} is on the sender's clock. */
@@ -41,6 +45,8 @@ public final class Connectivity {
   private final ClusterView view;
   private final NodeRpc rpc;
   private final Map<NodeId, Long> lastAckedPing = new ConcurrentHashMap<>();
+
+  private final Map<NodeId, Long> inFlight = new HashMap<>();
 
   /** The time when a caller last asked. */
   private volatile long lastQueryNanos = System.nanoTime() - PING_WINDOW.toNanos();
@@ -74,6 +80,7 @@ public final class Connectivity {
   }
 
   private Behavior<Command> onPong(Pong pong) {
+    inFlight.remove(pong.node(), pong.sentNanos());
     lastAckedPing.merge(
         pong.node(), pong.sentNanos(), (one, other) -> one - other > 0 ? one : other);
     return Behaviors.same();
@@ -87,7 +94,10 @@ public final class Connectivity {
       Set<NodeId> members = view.membership().addresses().keySet();
       lastAckedPing.keySet().retainAll(members);
       Ping ping = new Ping(now, context.getSelf().narrow());
-      members.forEach(node -> rpc.tell(node, NAME, ping));
+      inFlight.values().removeIf(sent -> now - sent > PING_TIMEOUT.toNanos());
+      members.stream()
+          .filter(node -> inFlight.putIfAbsent(node, now) == null)
+          .forEach(node -> rpc.tell(node, NAME, ping));
     }
     return Behaviors.same();
   }

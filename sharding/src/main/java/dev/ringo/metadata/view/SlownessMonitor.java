@@ -56,6 +56,10 @@ public final class SlownessMonitor {
   private final long uid;
   private final SlownessRule rule;
   private final Map<NodeId, Contact> contacts = new HashMap<>();
+
+  /** When the unanswered pings were sent. One per peer is enough under overload. */
+  private final Map<NodeId, Long> inFlight = new HashMap<>();
+
   private volatile long typicalNanos;
   private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
 
@@ -90,6 +94,7 @@ public final class SlownessMonitor {
           if (message instanceof Ping ping) {
             ping.replyTo().tell(new Pong(ping.peer(), ping.sentNanos(), rule.averageLatency()));
           } else if (message instanceof Pong pong) {
+            inFlight.remove(pong.peer(), pong.sentNanos());
             contacts.put(pong.peer(), new Contact(pong, System.nanoTime() - pong.sentNanos()));
           } else {
             judge();
@@ -101,15 +106,23 @@ public final class SlownessMonitor {
 
   private void pingPeers(ActorRef<Pong> replyTo) {
     NodeId self = view.ownNode().orElseThrow();
+    long now = System.nanoTime();
+    inFlight.values().removeIf(sent -> now - sent > TIMEOUT.toNanos());
     view.membership().ring().nodes().stream()
         .filter(it -> !it.equals(self))
         .sorted(Comparator.comparing(it -> it.compareTo(self) < 0))
         .limit(MAX_PEERS)
-        .forEach(peer -> rpc.tell(peer, NAME, new Ping(peer, System.nanoTime(), replyTo)));
+        .filter(peer -> inFlight.putIfAbsent(peer, now) == null)
+        .forEach(peer -> rpc.tell(peer, NAME, new Ping(peer, now, replyTo)));
   }
 
   private void judge() {
-    contacts.values().removeIf(it -> System.nanoTime() - it.pong().sentNanos() > TIMEOUT.toNanos());
+    contacts
+        .values()
+        .removeIf(
+            it ->
+                System.nanoTime() - it.pong().sentNanos() - it.roundTripNanos()
+                    > TIMEOUT.toNanos());
     long disk = diskNanos.getAsLong();
     long roundTrip = contacts.values().stream().mapToLong(Contact::roundTripNanos).min().orElse(0);
     boolean wasSlow = rule.isSlow();
