@@ -28,7 +28,7 @@ import java.util.OptionalInt;
 public abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
 
   /** Time after which the owner is asked. It doubles until a read is confirmed, for slow links. */
-  private static final Duration FIRST_TIMEOUT = Duration.ofMillis(100);
+  protected static final Duration FIRST_TIMEOUT = Duration.ofMillis(100);
 
   private static final Duration MAX_TIMEOUT = Duration.ofMillis(800);
 
@@ -79,7 +79,7 @@ public abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   protected void onOwnerReply(Reply reply) {}
 
   @Override
-  protected final Duration replyTimeout(Duration defaultTimeout) {
+  protected Duration replyTimeout(Duration defaultTimeout) {
     return confirming == 0 || defaultTimeout.compareTo(replyTimeout) < 0
         ? defaultTimeout
         : replyTimeout;

@@ -6,6 +6,7 @@ import dev.ringo.request.Messenger;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -17,14 +18,22 @@ final class AnyReadBatcher extends ReadBatcher {
   private long lastAsked;
   private int attempt;
   private boolean wasOwner;
+  private boolean isResent;
 
   AnyReadBatcher(DomainName table, ChunkId chunk, Messenger messenger) {
     super(table, chunk, messenger);
   }
 
+  /** A late batch is hedged once, and the first reply counts. */
+  @Override
+  protected Duration replyTimeout(Duration defaultTimeout) {
+    return isResent ? defaultTimeout : FIRST_TIMEOUT;
+  }
+
   @Override
   protected void ask(long request, List<byte[]> keys) {
-    if (request == lastAsked) {
+    isResent = request == lastAsked;
+    if (isResent) {
       attempt++;
     }
     lastAsked = request;

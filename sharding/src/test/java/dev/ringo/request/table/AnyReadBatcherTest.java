@@ -53,6 +53,16 @@ final class AnyReadBatcherTest {
   }
 
   @Test
+  void aLateReadIsHedgedOnceBeforeItsTimeout() {
+    assertThat(read()).isNotDone();
+    batcher.trySend(1, now);
+    batcher.tick(now + SECOND.toNanos() / 4, SECOND);
+    batcher.tick(now + SECOND.toNanos() / 2, SECOND);
+    assertThat(messenger.nodes).containsExactlyInAnyOrder(ONE, OTHER);
+    assertThat(messenger.toOwners).isEmpty();
+  }
+
+  @Test
   void itBacksOffAfterAllHaveFailed() {
     assertThat(read()).isNotDone();
     for (int i = 1; i <= 3; i++) {
