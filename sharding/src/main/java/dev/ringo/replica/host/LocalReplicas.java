@@ -316,7 +316,7 @@ final class LocalReplicas {
         isTable(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
-    Props props = node.store().onDisk() ? dispatcherOf(chunk) : Props.empty();
+    Props props = node.store().onDisk() || isTable(chunk) ? dispatcherOf(chunk) : Props.empty();
     node.active().add(chunk);
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.

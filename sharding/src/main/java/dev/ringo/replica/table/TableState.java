@@ -84,7 +84,8 @@ public final class TableState extends StoredReplicaState {
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
   boolean shouldSnapshot(int slot) {
-    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), slot);
+    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), slot)
+        && settings.compactions().waitNanos(System.nanoTime()) == 0;
   }
 
   /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
@@ -97,6 +98,7 @@ public final class TableState extends StoredReplicaState {
     onPersisted();
     entries = entries.compacted(log().committed(), log().heldByAll());
     count(entries.bytes());
+    settings.compactions().consume(entries.bytes(), System.nanoTime());
     return new TableSnapshot(log().snapshot(), entries.content());
   }
 

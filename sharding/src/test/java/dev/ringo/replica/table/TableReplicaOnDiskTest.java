@@ -20,11 +20,13 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.TableLog;
+import dev.ringo.throttle.RateLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -184,10 +186,32 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   @Test
   void eventsWithoutTheSnapshotBeforeThemAreNoReplica() {
-    TableState state = new TableState(new TableSettings(10, 1_000), new StorageLimit(1_000, true));
+    TableState state =
+        new TableState(
+            new TableSettings(10, 1_000, new RateLimit(0)), new StorageLimit(1_000, true));
     Batch batch = new Batch(EPOCH, 41, 1, Batch.Kind.DATA, entry("a", "1"));
     assertThatThrownBy(() -> state.apply(new PersistedEvent(new Appended(40, List.of(batch)))))
         .isInstanceOf(DamagedEntryException.class);
+  }
+
+  @Test
+  void aCompactionWaitsUntilTheLastOneIsPaidFor() {
+    RateLimit limit = new RateLimit(1);
+    TableState state =
+        new TableState(new TableSettings(10, 100, limit), new StorageLimit(1_000_000, true));
+    state.apply(new PersistedEvent(new ReplicaLog.Claimed(REPLICA, EPOCH, PARTITION)));
+    for (int i = 1; i <= 2; i++) {
+      Batch batch = new Batch(EPOCH, i, 1, Batch.Kind.DATA, entry("a", "-".repeat(10_000)));
+      state.apply(new PersistedEvent(new Appended(i - 1, List.of(batch))));
+      state.log().restoreCommitted(i);
+      if (i == 1) {
+        assertThat(state.shouldSnapshot(0)).isTrue();
+        state.snapshot();
+      }
+    }
+    assertThat(state.shouldSnapshot(0)).isFalse();
+    limit.consume(-1_000_000, System.nanoTime());
+    assertThat(state.shouldSnapshot(0)).isTrue();
   }
 
   /** The deletion is too short to fill the tail, and no write follows it. */
