@@ -45,6 +45,12 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
    */
   private static final int LEAVE_PARALLELISM = 8;
 
+  /**
+   * Few shards move one by one: the coordinator saves moves in turn, so concurrent ones delay each
+   * other's requests.
+   */
+  private static final int DRAIN_ROUNDS = 4;
+
   private final ClusterView view;
   private final Connectivity connectivity;
   private final Address self;
@@ -141,10 +147,13 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
         .filter(Objects::nonNull)
         .forEach(staying::add);
     // Shards of leaving and demoted nodes move at once. Others wait for new nodes to settle.
-    boolean isDraining =
+    int toDrain =
         current.entrySet().stream()
-            .anyMatch(entry -> !staying.contains(entry.getKey()) && !entry.getValue().isEmpty());
-    int limit = isDraining ? Math.max(maxConcurrentMoves, LEAVE_PARALLELISM) : maxConcurrentMoves;
+            .filter(entry -> !staying.contains(entry.getKey()))
+            .mapToInt(entry -> entry.getValue().size())
+            .sum();
+    boolean isDraining = toDrain > 0;
+    int limit = Math.max(maxConcurrentMoves, Math.min(LEAVE_PARALLELISM, toDrain / DRAIN_ROUNDS));
     Set<String> moves =
         current.entrySet().stream()
             .filter(entry -> isDraining ? !staying.contains(entry.getKey()) : layout.isSettled())
