@@ -52,7 +52,7 @@ final class InSyncRule {
       isUrgent |=
           isInSync(replica)
               ? refusesEntries(replica) || (hasSpare && isBehind(replica) && isDemoted(replica))
-              : isComplete(replica) && !isDemoted(replica);
+              : isComplete(replica) && !wouldDelayRequests(replica);
     }
     return isUrgent;
   }
@@ -73,7 +73,7 @@ final class InSyncRule {
                 && isWorking(it)
                 && (((isShort || needsSlow) && !isStopping(it))
                     || ownership.isClosed()
-                    || !isDemoted(it));
+                    || !wouldDelayRequests(it));
     tracker.all().forEach(it -> it.isAwaited = isCandidate.test(it) && lags.get(it).isClose());
     ownership.reevaluate();
     if (ownership.mayChange()) {
@@ -133,6 +133,13 @@ final class InSyncRule {
 
   private boolean isDemoted(Progress replica) {
     return !nodes.isResponsive(replica.replica);
+  }
+
+  private boolean wouldDelayRequests(Progress replica) {
+    return isDemoted(replica)
+        || (nodes.isWarmingUp(replica.replica)
+            && ownership.state().inSync().size() > 1
+            && !ownership.isClosed());
   }
 
   private boolean isComplete(Progress replica) {

@@ -125,14 +125,30 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Test
-  void aReturningNodeLoadsItsReplicaBeforeAPutWaitsForIt() {
-    warmingUp.add(C);
-    match(0, C);
-    setLatency(NEVER, C);
-    assertThat(run(MAX_LAG)).isLessThanOrEqualTo(TICK);
-    setLatency(FAST, C);
-    run(TICK);
+  void noPutWaitsForAReturningNodeUntilItIsWarm() {
+    excludeWhileLoading(C);
+    setLatency(50, C);
+    assertThat(run(3 * MAX_LAG)).as("the longest put").isLessThan(10);
+    assertInSync(A, B);
+    warmingUp.clear();
+    run(MAX_LAG);
     assertInSync(A, B, C);
+  }
+
+  @Test
+  void aNodeThatIsNotWarmYetReplacesOneThatStops() {
+    excludeWhileLoading(C);
+    setLatency(FAST, C);
+    stopping.add(B);
+    run(MAX_LAG);
+    assertInSync(A, C);
+  }
+
+  private void excludeWhileLoading(ReplicaId replica) {
+    warmingUp.add(replica);
+    match(0, replica);
+    setLatency(NEVER, replica);
+    assertThat(run(MAX_LAG)).isLessThanOrEqualTo(TICK);
   }
 
   @Test

@@ -177,7 +177,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean isWarmingUp(ReplicaId replica) {
-    return !view.isSettled() && !view.membership().ring().isOwner(replica.node());
+    return view.isWarmingUp(replica.node());
   }
 
   @Override

@@ -317,16 +317,17 @@ final class ObjectLocksTest {
 
   @Test
   void aNewOwnerEnforcesTheFencesOfTheOldOne() {
-    await(remove(put(Metadata.NONE)));
     int owner =
         cluster.indexOf(
             Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(
-                    () ->
-                        await(client().replicasOf(name, TIMEOUT)).stream()
-                            .filter(ChunkStatus::owner)
-                            .findAny(),
+                    () -> {
+                      await(remove(put(Metadata.NONE)));
+                      return await(client().replicasOf(name, TIMEOUT)).stream()
+                          .filter(ChunkStatus::owner)
+                          .findAny();
+                    },
                     Optional::isPresent)
                 .orElseThrow()
                 .node()

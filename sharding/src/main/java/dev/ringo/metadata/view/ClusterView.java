@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Which nodes are present, from Akka Cluster and the metadata log. Thread-safe. */
@@ -62,8 +63,12 @@ public final class ClusterView {
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
 
-  /** When nodes have joined, within the rebalance delay. Their code is still cold. */
-  private final Map<NodeId, Long> newcomers = new HashMap<>();
+  /**
+   * When the nodes have joined that own no shards yet. Their code is cold, so their load comes in
+   * stages: in-sync sets after half of the rebalance delay, more replicas after that delay, and
+   * shards after twice that.
+   */
+  private final Map<NodeId, Long> newcomers = new ConcurrentHashMap<>();
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
@@ -219,6 +224,14 @@ public final class ClusterView {
     return untilSettled().isZero();
   }
 
+  /** Whether a node has joined warm ones so recently that requests should not wait for it. */
+  public boolean isWarmingUp(NodeId node) {
+    Long since = newcomers.get(node);
+    return since != null
+        && System.nanoTime() - since < rebalanceDelay.toNanos() / 2
+        && !membership.ring().isOwner(node);
+  }
+
   public Duration untilSettled() {
     return Duration.ofNanos(
         Math.max(0, rebalanceDelay.toNanos() - (System.nanoTime() - joinedNanos)));
@@ -241,7 +254,7 @@ public final class ClusterView {
     Set<NodeId> demoted = image().demoted();
     long now = System.nanoTime();
     boolean hasWarmed =
-        newcomers.values().removeIf(since -> now - since > rebalanceDelay.toNanos());
+        newcomers.values().removeIf(since -> now - since > 2 * rebalanceDelay.toNanos());
     // Without chunks, nobody would wait for a newcomer.
     if (!log.image().chunks().byId().isEmpty()) {
       current.keySet().stream()

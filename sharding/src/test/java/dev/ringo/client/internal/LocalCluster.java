@@ -405,8 +405,16 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private int chosenFor(ChunkId chunk) {
-    return indexOf(
-        Services.of(systems.get(0)).member().view().membership().ring().ownerOf(chunk.shard()));
+    Ring ring =
+        Awaitility.await("new nodes to own shards")
+            .atMost(AWAIT_TIMEOUT)
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> Services.of(systems.get(0)).member().view().membership().ring(),
+                it ->
+                    it.nodes().stream()
+                        .allMatch(node -> it.isOwner(node) || it.demoted().contains(node)));
+    return indexOf(ring.ownerOf(chunk.shard()));
   }
 
   /**

@@ -2,8 +2,10 @@ package dev.ringo.testkit.bench;
 
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import dev.ringo.embedded.Services;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.ring.Ring;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.InParallel;
@@ -172,7 +174,9 @@ final class ScaleBench implements Callable<Integer> {
   private boolean isHealthy(int nodes) {
     ClusterHealth health =
         cluster.client(0).health(Duration.ofSeconds(30)).toCompletableFuture().join();
+    Ring ring = Services.of(cluster.system(0)).member().view().membership().ring();
     return health.state() == ClusterHealth.State.OK
+        && ring.nodes().stream().allMatch(ring::isOwner)
         && health.nodes() == nodes
         && health.chunks() == domains
         && health.catchingUp() + health.leaving() + health.misplacedOwners() == 0;

@@ -20,6 +20,7 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   private List<Node> suspected = List.of();
 
   private List<Node> stopping = List.of();
+  private List<Node> warmingUp = List.of();
 
   SimulatedPlacement(World world, Chunk chunk, Node node) {
     this.world = world;
@@ -33,6 +34,7 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
     } else if (world.chance(15)) {
       suspected = world.pick(world.nodes, world.random.nextInt(1, world.nodes.size()));
     } else if (world.chance(10)) {
+      warmingUp = stopping;
       stopping = world.pick(world.nodes, world.random.nextInt(2));
     }
   }
@@ -72,7 +74,8 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean isWarmingUp(ReplicaId replica) {
-    return !world.nodeOf(replica).isServing();
+    Node other = world.nodeOf(replica);
+    return !other.isServing() || (world.hasFaults() && warmingUp.contains(other));
   }
 
   @Override

@@ -122,14 +122,18 @@ final class LossIT {
   }
 
   private ProcessNode owner(ProcessHarness cluster) {
-    putAndGet(GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT));
     Callable<Optional<ProcessNode>> owner =
-        () ->
-            HeldReplicas.in(cluster).entrySet().stream()
-                .filter(row -> row.getValue().path("owner").asBoolean())
-                .map(Map.Entry::getKey)
-                .findFirst();
+        () -> {
+          // After a handover, only a request starts the next owner.
+          putAndGet(GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT));
+          return HeldReplicas.in(cluster).entrySet().stream()
+              .filter(row -> row.getValue().path("owner").asBoolean())
+              .map(Map.Entry::getKey)
+              .findFirst();
+        };
     return Awaitility.await("a node that reports the owner")
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(owner, Optional::isPresent)

@@ -39,7 +39,7 @@ final class SlowDiskIT {
   private final AtomicInteger keys = new AtomicInteger();
 
   @Test
-  void requestsWaitNeitherForAHeldDiskNorForARestart() throws Exception {
+  void requestsWaitNeitherForAHeldDiskNorForARestartOrJoin() throws Exception {
     DiskFaults disks = new DiskFaults(data);
     NodeSpec spec =
         disks
@@ -47,6 +47,7 @@ final class SlowDiskIT {
             .withSettings(
                 "ringo.domain.chunk-size=100000",
                 "ringo.store.stall-timeout=10m",
+                "ringo.ring.rebalance-delay=2s",
                 "ringo.replication.max-replica-lag=30s",
                 "ringo.client.attempt-timeout=30s",
                 "ringo.client.failover-attempt-timeout=30s");
@@ -85,7 +86,9 @@ final class SlowDiskIT {
           slow,
           () -> {
             cluster.start(spec.withId(leader.id()));
+            cluster.start(spec);
             cluster.awaitHealthy(LIMIT);
+            await().during(Duration.ofSeconds(1)).until(() -> isBalanced(slow));
           });
     }
   }
@@ -117,6 +120,11 @@ final class SlowDiskIT {
 
   private static ConditionFactory await() {
     return Awaitility.await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class);
+  }
+
+  private static boolean isBalanced(ProcessNode observer) throws IOException {
+    return !observer.get("/mon/ring/nodes?detail").findValuesAsText("shards").contains("0")
+        && observer.get("/mon/ring/health").path("misplaced_owners").asInt(-1) == 0;
   }
 
   private static ProcessNode leaderOf(List<ProcessNode> nodes) throws IOException {
