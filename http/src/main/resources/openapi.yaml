@@ -38,7 +38,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/tokens/{name}:
     post:
-      summary: Creates a token
+      summary: Creates a token, or replaces its permissions
       parameters:
         - $ref: '#/components/parameters/token'
         - $ref: '#/components/parameters/readable'
@@ -52,6 +52,11 @@ paths:
           in: header
           description: An existing S3 secret access key to keep
           schema: {type: string}
+        - name: update
+          in: query
+          description: Replaces the permissions of an existing token, and keeps all else
+          allowEmptyValue: true
+          schema: {type: string}
         - name: s3
           in: query
           description: Fails unless the node can derive an S3 access key
@@ -59,6 +64,10 @@ paths:
           schema: {type: string}
         - $ref: '#/components/parameters/timeout'
       responses:
+        '200':
+          description: The token was updated
+          content:
+            text/plain: {}
         '201':
           description: The token with its secret, and `access_key_id` and `secret_access_key` if the node has a master key
           content:

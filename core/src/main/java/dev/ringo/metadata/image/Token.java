@@ -28,7 +28,10 @@ public record Token(
     this(hash, rights, created, expires, requests, bytes, "");
   }
 
-  /** The percent-encoded names that each permission applies to. A prefix ends with {@code *}. */
+  /**
+   * The percent-encoded names that each permission applies to. A prefix ends with {@code *}. A
+   * bucket and a key prefix follow a star and a slash.
+   */
   public record Rights(
       List<String> read, List<String> append, List<String> write, List<String> admin) {
     public static final Rights ALL = new Rights(List.of(), List.of(), List.of(), List.of("*"));
@@ -39,6 +42,10 @@ public record Token(
       write = List.copyOf(write);
       admin = List.copyOf(admin);
     }
+  }
+
+  Token withRights(Rights others) {
+    return new Token(hash, others, created, expires, requests, bytes, sealedKey);
   }
 
   public boolean isExpiredAt(Instant time) {

@@ -49,4 +49,13 @@ public sealed interface TokenRecord extends MetadataRecord {
       return tokens.find(name).map(found -> tokens.without(name));
     }
   }
+
+  /** Replaces the rights of a token. Rejected if there is none of this name. */
+  @CodecTag(51)
+  record SetRights(String name, Token.Rights rights) implements TokenRecord {
+    @Override
+    public Optional<TokensImage> change(TokensImage tokens) {
+      return tokens.find(name).map(it -> tokens.with(name, it.withRights(rights)));
+    }
+  }
 }

@@ -7,12 +7,13 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.throttle.RateLimit;
 import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The holder of a token, with the rates of the token's requests and bytes on this node.
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param hash of the secret
  * @param names the names for each permission, including the names of permissions that include this
  *     one
+ * @param prefixes likewise
  */
 record TokenHolder(
     String name,
@@ -27,29 +29,44 @@ record TokenHolder(
     byte[] hash,
     RateLimit requests,
     RateLimit bytes,
-    Map<Permission, List<NamePattern>> names)
+    Map<Permission, List<NamePattern>> names,
+    Map<Permission, List<KeyPrefix>> prefixes)
     implements Caller {
 
   static TokenHolder of(String name, Token token) {
-    Map<Permission, List<NamePattern>> names = new EnumMap<>(Permission.class);
-    for (Permission permission : Permission.values()) {
-      List<NamePattern> covered = new ArrayList<>();
-      for (Permission granted : Permission.values()) {
-        if (granted.includes(permission)) {
-          granted
-              .namesIn(token.rights())
-              .forEach(text -> NamePattern.parse(text).ifPresent(covered::add));
-        }
-      }
-      names.put(permission, List.copyOf(covered));
-    }
     return new TokenHolder(
         name,
         token,
         Base64.getDecoder().decode(token.hash()),
         new RateLimit(token.requests()),
         new RateLimit(token.bytes()),
-        names);
+        grantsOf(token, NamePattern::parse),
+        grantsOf(token, KeyPrefix::parse));
+  }
+
+  private static <T> Map<Permission, List<T>> grantsOf(
+      Token token, Function<String, Optional<T>> parser) {
+    Map<Permission, List<T>> grants = new EnumMap<>(Permission.class);
+    for (Permission permission : Permission.values()) {
+      grants.put(
+          permission,
+          Stream.of(Permission.values())
+              .filter(it -> it.includes(permission))
+              .flatMap(it -> it.namesIn(token.rights()).stream())
+              .flatMap(it -> parser.apply(it).stream())
+              .toList());
+    }
+    return grants;
+  }
+
+  /** Whether no grant of an earlier state of the token has been removed or changed. */
+  boolean hasGrantsOf(TokenHolder earlier) {
+    return token.equals(earlier.token)
+        || Stream.of(Permission.values())
+            .allMatch(
+                it ->
+                    names.get(it).containsAll(earlier.names.get(it))
+                        && prefixes.get(it).containsAll(earlier.prefixes.get(it)));
   }
 
   /** Compares hashes in constant time. */
@@ -75,6 +92,18 @@ record TokenHolder(
       }
     }
     return false;
+  }
+
+  @Override
+  public boolean mayAtKey(Permission permission, DomainName bucket, String key) {
+    return may(permission, Optional.of(bucket))
+        || prefixes.get(permission).stream().anyMatch(it -> it.covers(bucket, key));
+  }
+
+  @Override
+  public boolean mayAtSomeKey(Permission permission, DomainName bucket) {
+    return may(permission, Optional.of(bucket))
+        || prefixes.get(permission).stream().anyMatch(it -> it.bucket().covers(bucket));
   }
 
   @Override

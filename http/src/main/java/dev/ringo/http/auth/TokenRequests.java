@@ -21,30 +21,36 @@ import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.reply.TokenLine;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
+import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.metadata.image.TokensImage;
 import dev.ringo.metadata.log.ProposalOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The requests that create, list, revoke, back up and restore tokens. */
+/** The requests that create, list, update, revoke, back up and restore tokens. */
 public record TokenRequests(Tokens tokens, Uploads uploads) {
 
   /** The size limit of a token as JSON, which keeps its record below the limit of the log. */
   private static final int MAX_BYTES = 32 * 1024;
+
+  /** Leaves room for the other fields of a token. */
+  private static final int MAX_RIGHTS_BYTES = MAX_BYTES - 1024;
 
   private static final ObjectMapper BACKUP_JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
   private static final Pattern HASH = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
+  private static final HttpResponse TOO_MANY_NAMES =
+      ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes.");
   private static final HttpResponse NO_MAJORITY =
       ErrorCode.UNAVAILABLE.reply(
           "Tokens cannot be listed or changed: " + MetadataLog.NO_MAJORITY + ".");
@@ -76,10 +82,15 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
           () ->
               uploads.receive(
                   call.request(), MAX_BYTES, body -> restore(name, body.bytes(), timeout));
+    } else if (call.is(HttpMethods.POST) && call.parameters().flag("update")) {
+      return update(name, call, timeout);
     }
     return call.is(HttpMethods.POST)
         ? create(name, call.parameters(), call.header("Ringo-Secret-Key"), timeout)
-        : () -> tokens.revoke(name, timeout).thenApply(result -> revoked(name, result));
+        : () ->
+            tokens
+                .change(new TokenRecord.RevokeToken(name), timeout)
+                .thenApply(result -> changed("revoked", name, result));
   }
 
   private HttpResponse list(TokensImage all, boolean isBackup) {
@@ -125,10 +136,10 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
     return new TokenLine(
         secret,
         name,
-        token.rights().read(),
-        token.rights().append(),
-        token.rights().write(),
-        token.rights().admin(),
+        shown(token.rights().read()),
+        shown(token.rights().append()),
+        shown(token.rights().write()),
+        shown(token.rights().admin()),
         Instant.ofEpochSecond(token.created()).toString(),
         ifSet(token.expires()).map(time -> Instant.ofEpochSecond(time).toString()),
         ifSet(token.requests()),
@@ -137,18 +148,17 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         key);
   }
 
+  private static List<String> shown(List<String> stored) {
+    return stored.stream().map(KeyPrefix::fromStored).toList();
+  }
+
   private static Optional<Long> ifSet(long limit) {
     return Optional.of(limit).filter(it -> it > 0);
   }
 
   private Operation create(
       String name, Parameters parameters, Optional<String> chosenKey, Duration timeout) {
-    Token.Rights rights =
-        new Token.Rights(
-            granted(parameters, Permission.READ),
-            granted(parameters, Permission.APPEND),
-            granted(parameters, Permission.WRITE),
-            granted(parameters, Permission.ADMIN));
+    Token.Rights rights = rightsIn(parameters);
     long now = Instant.now().getEpochSecond();
     long age =
         parameters.read("expires", Age::parse, Age.FORMAT).map(Duration::toSeconds).orElse(0L);
@@ -172,10 +182,35 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
             bytes,
             chosenKey.map(key -> tokens.seal(Tokens.hash(secret), key)).orElse(""));
     if (backupOf(token).length > MAX_BYTES) {
-      return Operation.reply(
-          ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes."));
+      return Operation.reply(TOO_MANY_NAMES);
     }
     return () -> store(name, token, line(name, token, Optional.of(secret)), timeout);
+  }
+
+  private Operation update(String name, Call call, Duration timeout) {
+    Token.Rights rights = rightsIn(call.parameters());
+    if (Stream.of(Permission.values()).allMatch(it -> it.namesIn(rights).isEmpty())
+        || call.header("Ringo-Secret-Key").isPresent()
+        || Stream.of("expires", "requests", "bytes")
+            .anyMatch(it -> call.parameters().read(it, Optional::of, "").isPresent())) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "An update takes all the permissions that the token is to have, and nothing else."));
+    } else if (BACKUP_JSON.valueToTree(rights).toString().length() > MAX_RIGHTS_BYTES) {
+      return Operation.reply(TOO_MANY_NAMES);
+    }
+    return () ->
+        tokens
+            .change(new TokenRecord.SetRights(name, rights), timeout)
+            .thenApply(result -> changed("updated", name, result));
+  }
+
+  private static Token.Rights rightsIn(Parameters parameters) {
+    return new Token.Rights(
+        granted(parameters, Permission.READ),
+        granted(parameters, Permission.APPEND),
+        granted(parameters, Permission.WRITE),
+        granted(parameters, Permission.ADMIN));
   }
 
   private static List<String> granted(Parameters parameters, Permission permission) {
@@ -183,7 +218,7 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         .read(
             permission.word(),
             TokenRequests::names,
-            "a comma-separated list of percent-encoded names")
+            "a comma-separated list of percent-encoded names: NAME, NAME* or BUCKET/PREFIX*, with %2F for a slash in a NAME")
         .orElse(List.of());
   }
 
@@ -198,10 +233,9 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
 
   /** Splits a list of names and prefixes at the commas. Returns empty if one is malformed. */
   private static Optional<List<String>> names(String text) {
-    List<String> names = Arrays.asList(text.split(",", -1));
-    return names.stream().allMatch(name -> NamePattern.parse(name).isPresent())
-        ? Optional.of(names)
-        : Optional.empty();
+    String[] given = text.split(",", -1);
+    return Optional.of(Stream.of(given).flatMap(it -> KeyPrefix.toStored(it).stream()).toList())
+        .filter(it -> it.size() == given.length);
   }
 
   private CompletionStage<HttpResponse> store(
@@ -227,9 +261,9 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
             "A token named '" + name + "' already exists. Revoke it or choose another name.");
   }
 
-  private static HttpResponse revoked(String name, ProposalOutcome outcome) {
+  private static HttpResponse changed(String verb, String name, ProposalOutcome outcome) {
     return switch (outcome) {
-      case APPLIED -> Replies.ok(Map.of("revoked", name));
+      case APPLIED -> Replies.ok(Map.of(verb, name));
       case REJECTED -> ErrorCode.NO_SUCH_TOKEN.reply("There is no token '" + name + "'.");
       case UNAVAILABLE -> Replies.notStored(NO_MAJORITY);
       case UNKNOWN -> unknown(name);

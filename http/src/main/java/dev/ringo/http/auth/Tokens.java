@@ -248,7 +248,8 @@ public final class Tokens implements Extension {
   /** Whether a token is still valid while one of its requests is in flight. */
   boolean isValid(TokenHolder holder) {
     return !holder.isExpired()
-        && findLocally(holder.name(), now -> now.matches(holder.hash())).isPresent();
+        && findLocally(holder.name(), now -> now.matches(holder.hash()) && now.hasGrantsOf(holder))
+            .isPresent();
   }
 
   /** Returns the secret access key of a token; empty if this node has no master key. */
@@ -281,9 +282,11 @@ public final class Tokens implements Extension {
     return log.propose(new TokenRecord.CreateToken(name, token, Instant.now()), timeout);
   }
 
-  /** Completes when no member that has a leader accepts the token any more. */
-  CompletionStage<ProposalOutcome> revoke(String name, Duration timeout) {
-    return log.propose(new TokenRecord.RevokeToken(name), timeout)
+  /**
+   * Revokes or changes a token. Completes when no member that has a leader goes by its old state.
+   */
+  CompletionStage<ProposalOutcome> change(TokenRecord change, Duration timeout) {
+    return log.propose(change, timeout)
         .thenCompose(
             outcome ->
                 // An earlier attempt may have removed the token a moment ago.

@@ -11,6 +11,18 @@ public interface Caller {
   /** Whether the caller has a permission for a name, or for all names if the name is empty. */
   boolean may(Permission permission, Optional<DomainName> name);
 
+  /**
+   * Whether the caller has a permission for an S3 object, and so for all whose keys extend its key.
+   */
+  default boolean mayAtKey(Permission permission, DomainName bucket, String key) {
+    return may(permission, Optional.of(bucket));
+  }
+
+  /** Whether the caller has a permission for at least some of a bucket's S3 objects. */
+  default boolean mayAtSomeKey(Permission permission, DomainName bucket) {
+    return may(permission, Optional.of(bucket));
+  }
+
   default boolean mayRead(DomainName name) {
     return may(Permission.READ, Optional.of(name));
   }

@@ -92,7 +92,9 @@ record S3Bridge(
 
   private CompletionStage<HttpResponse> execute(S3Request request, RequestHead head, String id) {
     S3Operation operation = api.route(request);
-    operation.permission().ifPresent(permission -> request.require(permission, request.domain()));
+    if (!operation.allows(request)) {
+      throw request.denied(operation.permission().orElseThrow());
+    }
     if (operation.name().equals("GetObject") && request.parameter("share").isPresent()) {
       return completedFuture(
           Replies.ok(Map.of("url", share(request, head))).addHeader(Replies.NO_STORE));

@@ -127,7 +127,7 @@ final class S3RequestHandler {
    */
   private CompletionStage<S3Request> authorize(
       S3Request request, S3Operation operation, boolean isSigned) {
-    if (isSigned && operation.permission().map(request::may).orElse(true)) {
+    if (isSigned && operation.allows(request)) {
       return completedFuture(request);
     }
     return (request.isRead() ? rulesOf(request.bucket()) : completedFuture(BucketRules.NONE))
@@ -139,7 +139,7 @@ final class S3RequestHandler {
                         permission == Permission.READ
                             && name.equals(Optional.of(request.domain())));
               } else if (isSigned) {
-                request.require(operation.permission().orElseThrow(), request.domain());
+                throw request.denied(operation.permission().orElseThrow());
               }
               throw S3Error.ACCESS_DENIED.exception(
                   "This request must be signed with an access key.");

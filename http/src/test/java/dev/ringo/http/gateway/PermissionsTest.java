@@ -59,7 +59,8 @@ final class PermissionsTest {
     for (String right : ENOUGH.keySet()) {
       SECRETS.put(right + " mine", create(right + "-mine", right + "=mine"));
       SECRETS.put(right + " prefix", create(right + "-prefix", right + "=mi*"));
-      SECRETS.put(right + " other", create(right + "-other", right + "=other,min,mine-too"));
+      SECRETS.put(
+          right + " other", create(right + "-other", right + "=other,min,mine-too,mine/*,mine/k*"));
       SECRETS.put(right + " all", create(right + "-all", right + "=*"));
     }
     SECRETS.put("expired", create("expired", "admin=*&expires=1s"));

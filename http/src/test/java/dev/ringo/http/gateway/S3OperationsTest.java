@@ -229,6 +229,80 @@ final class S3OperationsTest {
   }
 
   @Test
+  void aKeyPrefixKeepsTwoApplicationsInOneBucketApart() throws IOException {
+    put("/shared", "");
+    put("/shared?versioning", VERSIONING);
+    SdkSigner app = key("app", "read=shared/m%C3%A9/*&write=shared/m%C3%A9/*");
+    String own = "/shared/m%C3%A9/key";
+    String version = put("/shared/a/key", "secret").headers().get("x-amz-version-id");
+    put("/shared/z", "secret");
+    String foreignUpload = beginUpload(ADMIN, "/shared/a/key");
+    put(foreignUpload + "&partNumber=1", "secret");
+    ok(send(app, "HEAD", "/shared", ""));
+    ok(send(app, "PUT", own, "mine"));
+    String upload = beginUpload(app, own);
+    ok(send(app, "PUT", upload + "&partNumber=1", "", SOURCE + own));
+
+    assertError("AccessDenied", send(app, "GET", "/shared/a/key", ""));
+    assertError("AccessDenied", send(app, "PUT", own, "", SOURCE + "shared/a/key"));
+    assertError(
+        "AccessDenied", send(app, "PUT", upload + "&partNumber=2", "", SOURCE + "shared/z"));
+    assertError("NoSuchKey", send(app, "PUT", own, "", SOURCE + own + "/../../z"));
+    assertError("NoSuchVersion", send(app, "GET", own + "?versionId=" + version, ""));
+    assertError("NoSuchVersion", send(app, "PUT", own, "", SOURCE + own + "?versionId=" + version));
+    send(app, "DELETE", own + "?versionId=" + version, "");
+    String borrowed = foreignUpload.replace("/shared/a/key", own);
+    assertError("NoSuchUpload", send(app, "GET", borrowed, ""));
+    assertError("NoSuchUpload", send(app, "POST", borrowed, partList("secret")));
+    String token = texts("NextContinuationToken", get("/shared?list-type=2&max-keys=1")).get(0);
+    for (String query :
+        List.of(
+            "marker=a",
+            "list-type=2&continuation-token=" + token,
+            "versions&key-marker=a/key&version-id-marker=" + version,
+            "uploads&key-marker=a")) {
+      assertError("AccessDenied", send(app, "GET", "/shared?prefix=m&" + query, ""));
+      assertThat(
+              texts(
+                  "Key",
+                  send(app, "GET", "/shared?prefix=m%C3%A9/&encoding-type=url&" + query, "")))
+          .containsExactly("m%C3%A9/key");
+    }
+
+    Reply batch =
+        ok(
+            send(
+                app,
+                "POST",
+                "/shared?delete",
+                "<Delete><Object><Key>m&#233;/key</Key></Object><Object><Key>z</Key></Object>"
+                    + "<Object><Key>a/key</Key><VersionId>"
+                    + version
+                    + "</VersionId></Object></Delete>"));
+    assertThat(texts("Code", batch)).containsExactly("AccessDenied", "AccessDenied");
+    assertThat(texts("Key", get("/shared"))).containsExactly("a/key", "z");
+  }
+
+  @Test
+  void aStoredNameWithASlashIsNoKeyPrefixUntilItsTokenIsUpdated() throws IOException {
+    put("/plain/old/key", "value");
+    SdkSigner old = key("old", "read=plain%2Fold%2F*");
+    assertError("AccessDenied", send(old, "GET", "/plain/old/key", ""));
+    String update = "/mon/tokens/old?update";
+    ok(node.send("POST", update + "&read=plain/old/*", "", BEARER));
+    for (String refused :
+        List.of("", "&read=plain/old", "&read=pl*/old*", "&read=*/plain/*", "&read=*&expires=1d")) {
+      assertThat(node.send("POST", update + refused, "", BEARER).status())
+          .as(refused)
+          .isEqualTo(400);
+    }
+    assertThat(send(old, "GET", "/plain/old/key", "").text()).isEqualTo("value");
+    assertThat(node.send("GET", "/mon/tokens", "", BEARER).text()).contains("[\"plain/old/*\"]");
+    ok(node.send("POST", update + "&append=plain/old/*", "", BEARER));
+    assertError("AccessDenied", send(old, "GET", "/plain/old/key", ""));
+  }
+
+  @Test
   void onlyAnAdministratorRemovesAValueOfANativeDomain() throws IOException {
     ok(node.send("POST", "/mon/data/my_domain?create", "", BEARER));
     ok(node.send("POST", "/mon/data/my_domain/key", "value", BEARER));

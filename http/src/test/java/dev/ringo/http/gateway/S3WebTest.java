@@ -157,6 +157,52 @@ final class S3WebTest {
   }
 
   @Test
+  void aKeyPrefixOpensOnlyItsObjectsAndTheirListings() throws Exception {
+    Set<String> listings =
+        Set.of("GET /B", "GET /B?list-type=2", "GET /B?versions", "GET /B?uploads");
+    for (Permission granted : Permission.values()) {
+      String name = "prefix-" + granted;
+      String source = granted == Permission.READ ? "," : "&read=";
+      JsonNode token =
+          token(name, granted.word() + "=absent/in/*,other/out/*" + source + "web/open/*");
+      SdkSigner key = new SdkSigner(name, token.get("secret_access_key").asText());
+      for (Permission needed : Permission.values()) {
+        for (RouteSamples.Sample it : RouteSamples.needing(needed)) {
+          for (String object : List.of("in/k", "out/k")) {
+            String target =
+                it.target("absent", object)
+                    + (it.line().contains("?") ? "&" : "?")
+                    + "prefix="
+                    + (it.line().contains("/K") ? "in/" : object);
+            boolean isCovered =
+                it.line().equals("POST /B?delete")
+                    || (object.startsWith("in/")
+                        && (it.line().contains("/K") || listings.contains(it.line())));
+            assertThat(send(key.sign(Mode.HASHED, it.method(), target, "", it.headers())).status())
+                .as("%s: %s %s", granted, it, object)
+                .isEqualTo(isCovered && granted.includes(needed) ? 404 : 403);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFormsFinalKeyMustBeWithinTheKeyPrefix() throws Exception {
+    node.send(
+        "POST",
+        "/mon/tokens/poster?append=web/up/poster/a*,web/up/template/$*",
+        "",
+        BEARER,
+        "Ringo-Secret-Key: " + ADMIN.secret());
+    for (String folder : List.of("poster", "template")) {
+      String form = form("value", "key=up/" + folder + "/${filename}", "Content-Type=image/png");
+      assertThat(post(form.replace("admin-token-file", "poster")).status())
+          .isEqualTo(folder.equals("poster") ? 204 : 403);
+    }
+  }
+
+  @Test
   void aPolicyOpensOnlyWhatItNamesUntilItIsDeleted() {
     assertThat(unsigned("GET", "/web/open/k", "").text()).isEqualTo("public");
     assertThat(node.send("GET", "/mon/ring/health", "", BEARER).text())

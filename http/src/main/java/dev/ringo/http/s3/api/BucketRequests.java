@@ -180,8 +180,8 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
 
   /** Any permission is enough, as clients that only write also check that their bucket exists. */
   private static boolean maySee(S3Request request, DomainName name) {
-    return request.caller().mayRead(name)
-        || request.caller().may(Permission.APPEND, Optional.of(name));
+    return request.caller().mayAtSomeKey(Permission.READ, name)
+        || request.caller().mayAtSomeKey(Permission.APPEND, name);
   }
 
   CompletionStage<HttpResponse> delete(S3Request request, Bucket bucket) {

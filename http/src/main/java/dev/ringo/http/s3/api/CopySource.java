@@ -59,8 +59,8 @@ record CopySource(
       throw Arguments.invalid(HEADER + " must have the form BUCKET/KEY.");
     }
     DomainName domain = S3Request.domainOf(path.group(1));
-    request.require(Permission.READ, domain);
     String key = path.group(2);
+    request.at(path.group(1), key).require(Permission.READ);
     Arguments.checkKey(key);
     Optional<VersionId> id = Stream.of(fields).skip(1).findFirst().map(Arguments::parseVersion);
     return store

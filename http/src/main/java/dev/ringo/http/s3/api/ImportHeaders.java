@@ -38,7 +38,7 @@ public final class ImportHeaders {
 
   private static Optional<String> read(S3Request request, String name, String format) {
     Optional<String> value = request.header(name);
-    value.ifPresent(any -> request.require(Permission.ADMIN, request.domain()));
+    value.ifPresent(any -> request.at(request.bucket(), "").require(Permission.ADMIN));
     if (value.isPresent() && !value.get().matches(format)) {
       throw Arguments.invalid(name + " must match " + format + ".");
     }

@@ -25,7 +25,7 @@ final class Initiator {
     boolean isInitiator =
         upload.attributes().get(NAME).equals(Optional.of(request.caller().name()));
     if (!isInitiator || !request.may(Permission.APPEND)) {
-      request.require(ofOthers, request.domain());
+      request.require(ofOthers);
     }
     return upload;
   }

@@ -141,7 +141,7 @@ record LockRequests(ObjectStore store) {
                   xml.allow("Status").requiredText("Status"), S3Error.MALFORMED_XML);
           if (!isOn) {
             // Otherwise a hold would stop nobody who can delete.
-            request.require(Permission.ADMIN, request.domain());
+            request.require(Permission.ADMIN);
           }
           return store
               .locks()

@@ -57,7 +57,10 @@ public final class MinorityGate implements S3Handler {
   public S3Operation route(S3Request request) {
     S3Operation operation = api(false).route(request);
     return new S3Operation(
-        operation.name(), operation.permission(), authorized -> serve(operation, authorized));
+        operation.name(),
+        operation.permission(),
+        operation.scope(),
+        authorized -> serve(operation, authorized));
   }
 
   /** A minority has only its last image, as for tokens. */

@@ -9,6 +9,7 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
@@ -143,7 +144,11 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
         targets.stream()
             .collect(Collectors.groupingBy(Target::key, LinkedHashMap::new, Collectors.toList()));
     return Source.from(List.copyOf(byKey.values()))
-        .mapAsync(PARALLELISM, ofKey -> deleteOfKey(request, bucket, ofKey, outage))
+        .mapAsync(
+            PARALLELISM,
+            ofKey ->
+                deleteOfKey(
+                    request.at(request.bucket(), ofKey.get(0).key()), bucket, ofKey, outage))
         .mapConcat(outcomes -> outcomes)
         .runWith(Sink.seq(), materializer);
   }
@@ -151,6 +156,10 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
   /** Removes the named versions of one key at once, and then applies the other targets in turn. */
   private CompletionStage<List<Outcome>> deleteOfKey(
       S3Request request, Bucket bucket, List<Target> targets, AtomicReference<S3Exception> outage) {
+    if (!request.may(Permission.WRITE)) {
+      S3Exception denied = request.denied(Permission.WRITE);
+      return completedFuture(targets.stream().<Outcome>map(it -> new Failed(it, denied)).toList());
+    }
     List<Target> versions = new ArrayList<>();
     List<Target> others = new ArrayList<>();
     List<ObjectStore.Removal> removals = new ArrayList<>();
@@ -161,7 +170,7 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
       (removal.isPresent() ? versions : others).add(target);
     }
     List<CompletionStage<ObjectStore.Deleted>> removed =
-        store.remove(bucket, targets.get(0).key(), removals);
+        store.remove(bucket, request.key(), removals);
     return Source.range(0, targets.size() - 1)
         .mapAsync(
             1,

@@ -62,6 +62,7 @@ public final class S3Api implements S3Handler {
     return new S3Operation(
         route.operation(),
         route.permission(),
+        route.scope(),
         authorized ->
             completedFuture(authorized)
                 .thenCompose(handlerOf(route))

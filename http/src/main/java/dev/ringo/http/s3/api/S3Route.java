@@ -10,6 +10,7 @@ import static dev.ringo.http.s3.api.RequestShape.service;
 
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import java.util.Comparator;
 import java.util.List;
@@ -135,5 +136,14 @@ enum S3Route {
 
   Optional<Permission> permission() {
     return permission;
+  }
+
+  S3Operation.Scope scope() {
+    return switch (this) {
+      case LIST_OBJECTS, LIST_OBJECTS_V2, LIST_OBJECT_VERSIONS, LIST_MULTIPART_UPLOADS ->
+          S3Operation.Scope.PREFIX;
+      case DELETE_OBJECTS -> S3Operation.Scope.BATCH;
+      default -> S3Operation.Scope.TARGET;
+    };
   }
 }

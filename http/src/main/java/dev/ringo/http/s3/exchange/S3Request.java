@@ -67,20 +67,31 @@ public record S3Request(
     return domain;
   }
 
-  /** Whether the caller has a permission for the request's bucket. */
-  public boolean may(Permission permission) {
-    return caller.may(permission, Optional.of(domain()));
+  /** Returns this request for another object, such as the source of a copy, or one of a batch. */
+  public S3Request at(String otherBucket, String otherKey) {
+    return new S3Request(method, otherBucket, otherKey, parameters, headers, caller, body);
   }
 
-  /** Throws AccessDenied unless the caller has a permission for a bucket. */
-  public void require(Permission permission, DomainName name) {
-    if (!caller.may(permission, Optional.of(name))) {
-      throw S3Error.ACCESS_DENIED.exception(
-          "The access key does not have the permission "
-              + permission.word()
-              + " for '"
-              + name
-              + "'.");
+  /** Whether the caller has a permission for the request's object, or else for its whole bucket. */
+  public boolean may(Permission permission) {
+    return key.isEmpty()
+        ? caller.may(permission, Optional.of(domain()))
+        : caller.mayAtKey(permission, domain(), key);
+  }
+
+  /** Throws AccessDenied unless the caller {@link #may}. */
+  public void require(Permission permission) {
+    if (!may(permission)) {
+      throw denied(permission);
     }
+  }
+
+  public S3Exception denied(Permission permission) {
+    return S3Error.ACCESS_DENIED.exception(
+        caller.mayAtSomeKey(permission, domain())
+            ? "The access key has the permission %s only for some key prefixes of '%s', and this request is not within one."
+                .formatted(permission.word(), bucket)
+            : "The access key does not have the permission %s for '%s'."
+                .formatted(permission.word(), bucket));
   }
 }

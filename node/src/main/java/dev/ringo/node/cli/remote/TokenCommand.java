@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** The commands for tokens. */
 @Command(
     name = "token",
-    description = "Creates, lists and revokes access tokens.",
+    description = "Creates, lists, updates and revokes access tokens.",
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
@@ -35,7 +35,7 @@ public final class TokenCommand {
   private static final String PATH = "/mon/tokens";
   private static final List<String> PERMISSIONS = List.of("read", "append", "write", "admin");
 
-  /** The options for the permissions of a new token. */
+  /** The options for the permissions of a token. */
   private static final class Permissions {
 
     @Option(
@@ -78,11 +78,15 @@ public final class TokenCommand {
           .collect(Collectors.joining("&"));
     }
 
-    /** Percent-encodes a name, but not the star at the end of a prefix. */
+    /** Percent-encodes all but the slashes, a name's {@code %2F} and the final star. */
     private static String pattern(String name) {
       boolean isPrefix = name.endsWith("*");
       String text = isPrefix ? name.substring(0, name.length() - 1) : name;
-      return PercentEncoding.encode(text) + (isPrefix ? "*" : "");
+      String[] segments = text.split("/", -1);
+      segments[0] = segments[0].replace("%2F", "/");
+      return Stream.of(segments)
+          .map(PercentEncoding::encode)
+          .collect(Collectors.joining("/", "", isPrefix ? "*" : ""));
     }
   }
 
@@ -90,7 +94,8 @@ public final class TokenCommand {
       name = "create",
       description =
           "Creates a token and prints its secret, which is shown only once. NAME* matches"
-              + " all names with that prefix. Permission options can be repeated.",
+              + " all names with that prefix, and BUCKET/PREFIX* those objects, over S3 only."
+              + " Permission options can be repeated.",
       footer = {
         "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
         "  ringo token create operator --admin '*' > operator.token"
@@ -192,6 +197,20 @@ public final class TokenCommand {
       table.add(token.name(), permissions, token.expires(), token.requests(), token.bytes());
     }
     json.printReply(table, lines);
+  }
+
+  @Command(
+      name = "update",
+      description = "Replaces all permissions of a token. Its secrets, expiry and limits stay.",
+      footer = "  ringo token update shipper --append logs --read 'photos/run/*'")
+  static void update(
+      @Parameters(paramLabel = "TOKEN_NAME", description = "As shown by 'ringo token list'.")
+          String name,
+      @Mixin Permissions permissions,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    gateway.post(path(name) + "?update&" + permissions.query()).text();
+    json.report("updated: " + name, Json.object("updated", name));
   }
 
   @Command(
