@@ -151,6 +151,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Rotates the access log. It is not a provider for SLF4J. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-core</artifactId>
+    </dependency>
 
     <!-- The console's libraries, which its gateway serves: Preact (MIT) with htm (Apache-2.0), uPlot (MIT), Marked (MIT). -->
     <dependency>
@@ -179,11 +184,6 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-http-testkit_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -138,6 +138,7 @@ export default defineConfig({
         'docs/run/certificates',
         'docs/run/tokens',
         'docs/run/monitor',
+        'docs/run/access-log',
         'docs/console',
       ]),
       group('Reference', [

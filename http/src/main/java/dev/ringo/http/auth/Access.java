@@ -11,6 +11,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
@@ -166,6 +167,7 @@ public record Access(Tokens tokens) {
       RequiredPermission required,
       TokenHolder holder,
       Function<Call, Operation> dispatch) {
+    AccessRecord.of(call.request()).ifPresent(it -> it.token = holder.name());
     if (holder.isExpired()) {
       return refuse(call, EXPIRED);
     } else if (!required.isMetBy(holder)) {

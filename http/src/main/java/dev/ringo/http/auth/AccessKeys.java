@@ -2,6 +2,7 @@ package dev.ringo.http.auth;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
@@ -111,16 +112,19 @@ public record AccessKeys(Access access) {
         .find(
             keyId,
             holder -> tokens.secretAccessKey(holder.token()).filter(isSignedWith).isPresent())
-        .thenApply(found -> grant(request, holder(keyId, found)));
+        .thenApply(found -> grant(request, holder(request, keyId, found)));
   }
 
-  private TokenHolder holder(String keyId, Tokens.Lookup found) {
+  private TokenHolder holder(HttpRequest request, String keyId, Tokens.Lookup found) {
     if (found.holder().isPresent()) {
       return found.holder().get();
     } else if (!found.isConclusive()) {
       throw S3Error.SERVICE_UNAVAILABLE.exception(access.tokens().whyUnknown());
     }
-    throw access.tokens().isKnown(keyId)
+    // An unknown id may be a secret in the wrong field.
+    boolean isKnown = access.tokens().isKnown(keyId);
+    AccessRecord.of(request).filter(any -> isKnown).ifPresent(it -> it.claimedToken = keyId);
+    throw isKnown
         ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
             "The signature is wrong. Check the secret access key.")
         : S3Error.INVALID_ACCESS_KEY_ID.exception(
@@ -128,6 +132,7 @@ public record AccessKeys(Access access) {
   }
 
   private Grant grant(HttpRequest request, TokenHolder holder) {
+    AccessRecord.of(request).ifPresent(it -> it.token = holder.name());
     if (holder.isExpired()) {
       throw S3Error.INVALID_ACCESS_KEY_ID.exception("This access key has expired.");
     }

@@ -101,7 +101,7 @@ public enum ErrorCode {
     body.put("code", code());
     body.put("message", message);
     body.putAll(more);
-    HttpResponse reply = Replies.json(replyStatus, body);
+    HttpResponse reply = Replies.json(replyStatus, body).addAttribute(AccessRecord.ERROR, code());
     return this == BUSY || this == TOO_MANY_CONNECTIONS ? reply.addHeader(RETRY_AFTER) : reply;
   }
 }

@@ -85,7 +85,7 @@ public final class Parameters {
   }
 
   /** Returns a value without decoding it. */
-  private Optional<String> raw(String name) {
+  Optional<String> raw(String name) {
     return Optional.ofNullable(values.get(name));
   }
 

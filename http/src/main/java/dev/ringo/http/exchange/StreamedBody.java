@@ -25,6 +25,7 @@ public final class StreamedBody {
 
   private final HttpEntity entity;
   private final LongConsumer meter;
+  private final Optional<AccessRecord> access;
   private final OptionalLong declared;
   private final Duration timeout;
   private final Charge charge;
@@ -44,6 +45,7 @@ public final class StreamedBody {
     this.entity = request.entity().withoutSizeLimit();
     this.declared = request.entity().getContentLengthOption();
     this.meter = request.getAttribute(METER).orElse(size -> {});
+    this.access = AccessRecord.of(request);
   }
 
   public Source<ByteString, ?> parts() {
@@ -54,18 +56,19 @@ public final class StreamedBody {
     if (entity instanceof HttpEntity.Chunked chunked) {
       return chunked.getChunks().map(this::bytesOf);
     }
-    return entity
-        .getDataBytes()
-        .map(
-            part -> {
-              meter.accept(part.size());
-              received += part.size();
-              return part;
-            });
+    return entity.getDataBytes().map(this::count);
+  }
+
+  private ByteString count(ByteString part) {
+    meter.accept(part.size());
+    received += part.size();
+    // The file in a form is a second body, within the first.
+    access.ifPresent(it -> it.bytesIn = Math.max(it.bytesIn, received));
+    return part;
   }
 
   private ByteString bytesOf(ChunkStreamPart part) {
-    meter.accept(part.data().size());
+    count(part.data());
     sawLastChunk = part.isLastChunk();
     return part.data();
   }

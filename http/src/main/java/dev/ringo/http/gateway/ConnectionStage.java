@@ -4,6 +4,7 @@ import akka.Done;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.stage.AsyncCallback;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.FlowStage;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
@@ -106,10 +107,14 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
       streaming = null;
       if (refused) {
         boolean isProbe = request.getUri().path().equals(Route.ALIVE.path());
-        push(out, isProbe ? Replies.closing(Replies.ALIVE) : Replies.tooManyConnections(limit));
+        HttpResponse only =
+            isProbe ? Replies.closing(Replies.ALIVE) : Replies.tooManyConnections(limit);
+        AccessRecord.of(request).ifPresent(it -> it.reply.complete(only));
+        push(out, only);
         return;
       }
       CompletionStage<HttpResponse> reply = handler.apply(request);
+      AccessRecord.of(request).ifPresent(it -> reply.thenAccept(it.reply::complete));
       CompletableFuture<HttpResponse> now = reply.toCompletableFuture();
       if (now.isDone()) {
         send(now.join());

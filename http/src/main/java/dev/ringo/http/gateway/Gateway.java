@@ -87,6 +87,13 @@ public final class Gateway {
       Tokens tokens,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls) {
+    if (settings.accessLog().isOn()) {
+      try {
+        system.classicSystem().registerOnTermination(settings.accessLog().start());
+      } catch (IllegalArgumentException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
     Connections connections = new Connections();
     CompletableFuture<Done> stopping = new CompletableFuture<>();
     RequestHandler handler =
@@ -163,7 +170,8 @@ public final class Gateway {
             settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
             stopping),
-        new Metrics(client, settings.budgets(), services.meter().totals(), connections),
+        new Metrics(client, settings.budgets(), services.meter().totals(), connections)
+            .with(settings.accessLog()),
         tokens,
         settings.s3());
   }

@@ -10,6 +10,7 @@ import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.log.AccessLog;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.OpenFiles;
 import dev.ringo.model.ValueLimits;
@@ -38,6 +39,7 @@ public record GatewaySettings(
     ValueLimits values,
     int maxConnections,
     Budgets budgets,
+    AccessLog accessLog,
     BodyLimits bodies,
     Timeouts timeouts,
     Duration heartbeatInterval,
@@ -113,6 +115,7 @@ public record GatewaySettings(
         values,
         effective,
         budgets,
+        new AccessLog(section),
         new BodyLimits(drain, body),
         timeouts,
         heartbeat,

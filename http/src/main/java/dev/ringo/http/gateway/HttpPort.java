@@ -14,6 +14,7 @@ import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.SingleChunkReplies;
+import dev.ringo.http.log.ConnectionLog;
 import dev.ringo.rpc.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
@@ -56,7 +58,7 @@ final class HttpPort {
 
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
-  private final Supplier<Flow<ByteString, ByteString, NotUsed>> http;
+  private final Function<Channel, Flow<ByteString, ByteString, NotUsed>> http;
   private final Materializer materializer;
   private final EventLoopGroup threads;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -66,7 +68,7 @@ final class HttpPort {
       ActorSystem<?> system,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls,
-      Supplier<Flow<ByteString, ByteString, NotUsed>> http) {
+      Function<Channel, Flow<ByteString, ByteString, NotUsed>> http) {
     this.server = settings.server();
     this.tls = tls;
     this.http = http;
@@ -79,11 +81,18 @@ final class HttpPort {
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls,
       Flow<HttpRequest, HttpResponse, NotUsed> handler) {
-    Flow<ByteString, ByteString, NotUsed> http =
-        Flow.fromGraph(new FramingStage(headBudget(settings), Optional.empty()))
-            .via(handler.join(Http.get(system).serverLayer(settings.server())))
-            .map(output -> SingleChunkReplies.rewriteHead(((SendBytes) output).bytes()));
-    return new HttpPort(system, settings, tls, () -> http).open(settings.host(), settings.port());
+    FramingStage framing = new FramingStage(headBudget(settings), Optional.empty());
+    var serverLayer = Http.get(system).serverLayer(settings.server());
+    Function<Channel, Flow<ByteString, ByteString, NotUsed>> http =
+        connection -> {
+          ConnectionLog log = new ConnectionLog(settings.accessLog(), connection);
+          return Flow.fromGraph(framing)
+              .via(Flow.of(HttpRequest.class).map(log::onRequest).via(handler).join(serverLayer))
+              .map(
+                  output ->
+                      SingleChunkReplies.rewriteHead(log.onOutput(((SendBytes) output).bytes())));
+        };
+    return new HttpPort(system, settings, tls, http).open(settings.host(), settings.port());
   }
 
   /** Opens a port whose requests have their heads only in an attribute: see {@link RawHeads}. */
@@ -95,12 +104,14 @@ final class HttpPort {
       Flow<HttpRequest, HttpResponse, NotUsed> handler) {
     ByteBudget budget = headBudget(settings);
     var serverLayer = Http.get(system).serverLayer(settings.server());
-    Supplier<Flow<ByteString, ByteString, NotUsed>> http =
-        () -> {
+    Function<Channel, Flow<ByteString, ByteString, NotUsed>> http =
+        connection -> {
           RawHeads heads = new RawHeads();
+          ConnectionLog log = new ConnectionLog(settings.accessLog(), connection);
+          var requests = Flow.of(HttpRequest.class).map(it -> log.onRequest(heads.attach(it)));
           return Flow.fromGraph(new FramingStage(budget, Optional.of(heads)))
-              .via(Flow.of(HttpRequest.class).map(heads::attach).via(handler).join(serverLayer))
-              .map(output -> ((SendBytes) output).bytes());
+              .via(requests.via(handler).join(serverLayer))
+              .map(output -> log.onOutput(((SendBytes) output).bytes()));
         };
     return new HttpPort(system, settings, tls, http).open(settings.host(), port);
   }
@@ -163,7 +174,7 @@ final class HttpPort {
             new FlushConsolidationHandler(
                 FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
         .addLast(new IdleStateHandler(true, 0, idle / WRITE_PROBES, idle, TimeUnit.NANOSECONDS));
-    http.get().join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
+    http.apply(connection).join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
   }
 
   private synchronized void acceptUpToLimit(Channel port) {

@@ -10,6 +10,7 @@ import dev.ringo.http.auth.Access;
 import dev.ringo.http.auth.AccessKeys;
 import dev.ringo.http.auth.TokenRequests;
 import dev.ringo.http.auth.Tokens;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
@@ -107,6 +108,7 @@ final class RequestHandler {
     RequestId id = RequestId.of(request);
     try {
       Call call = Call.of(request, context.timeouts());
+      AccessRecord.of(request).ifPresent(it -> it.describe(call, id));
       Span span = Tracing.begin(call);
       return respond(call)
           .exceptionally(bug -> internalError(id, bug))

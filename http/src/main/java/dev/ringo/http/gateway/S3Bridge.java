@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import dev.ringo.http.auth.AccessKeys;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
@@ -78,10 +79,12 @@ record S3Bridge(
 
   private CompletionStage<HttpResponse> serve(Call call, String id) {
     RequestHead head = headOf(call);
+    AccessRecord.of(call.request())
+        .ifPresent(it -> it.version = head.parameters().get("versionId"));
     VerifiedBody body =
         new VerifiedBody(uploads, call.request(), head.effectiveHeaders(), Optional::empty);
     return completedFuture(head)
-        .thenCompose(any -> execute(head.toRequest(List.of(), call.caller(), body), head, id))
+        .thenCompose(any -> execute(call, head.toRequest(List.of(), call.caller(), body), head, id))
         .exceptionally(failure -> S3Exception.replyFor(failure, id))
         .thenCompose(
             reply ->
@@ -90,8 +93,10 @@ record S3Bridge(
                     : uploads.drain(call.request()).thenApply(drained -> reply));
   }
 
-  private CompletionStage<HttpResponse> execute(S3Request request, RequestHead head, String id) {
+  private CompletionStage<HttpResponse> execute(
+      Call call, S3Request request, RequestHead head, String id) {
     S3Operation operation = api.route(request);
+    AccessRecord.of(call.request()).ifPresent(it -> it.operation = "s3:" + operation.name());
     if (!operation.allows(request)) {
       throw request.denied(operation.permission().orElseThrow());
     }

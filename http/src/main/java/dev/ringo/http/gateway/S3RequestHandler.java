@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpHeader;
@@ -9,6 +10,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.http.auth.AccessKeys;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
@@ -166,6 +168,7 @@ final class S3RequestHandler {
     CompletionStage<HttpResponse> begin(RequestHead head) {
       id = RequestId.of(head::header);
       method = head.method();
+      AccessRecord.of(http).ifPresent(it -> describe(head, it));
       if (head.header("origin").isEmpty()) {
         return dispatch(head);
       }
@@ -175,6 +178,14 @@ final class S3RequestHandler {
                 crossOrigin = CrossOrigin.match(head, rules.cors(), keys.areRequired());
                 return dispatch(head);
               });
+    }
+
+    private void describe(RequestHead head, AccessRecord access) {
+      access.forwardedFor = head.headers().get("x-forwarded-for");
+      access.method = method;
+      access.bucket = head.bucket(hosts).getBytes(UTF_8);
+      access.key = head.key(hosts).getBytes(UTF_8);
+      access.version = head.parameters().get("versionId");
     }
 
     private CompletionStage<HttpResponse> dispatch(RequestHead head) {
@@ -265,6 +276,8 @@ final class S3RequestHandler {
     }
 
     private CompletionStage<HttpResponse> execute(S3Request request, AccessKeys.Grant grant) {
+      // The key of a form is not in its head.
+      AccessRecord.of(http).ifPresent(it -> it.key = request.key().getBytes(UTF_8));
       S3Operation operation = api.route(request);
       route = "s3:" + operation.name();
       span = Tracing.begin(request, route);
@@ -288,6 +301,8 @@ final class S3RequestHandler {
     CompletionStage<HttpResponse> finish(HttpResponse reply) {
       metrics.count(method, route, reply, System.nanoTime() - begin);
       Tracing.end(span, reply);
+      AccessRecord.of(http).ifPresent(it -> it.id = id.text());
+      AccessRecord.of(http).ifPresent(it -> it.operation = route);
       HttpResponse plain =
           reply.addHeaders(List.of(RawHeader.create("x-amz-request-id", id.text()), VARY));
       HttpResponse named = crossOrigin.map(it -> it.addTo(plain)).orElse(plain);

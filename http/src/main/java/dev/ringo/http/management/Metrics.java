@@ -6,6 +6,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.log.AccessLog;
 import dev.ringo.model.NodeStatus;
 import dev.ringo.model.RemovalStatus;
 import dev.ringo.monitoring.ClusterHealth;
@@ -225,6 +226,12 @@ public final class Metrics {
         "Maximum bytes of values in flight",
         buffers,
         ByteBudget::limit);
+  }
+
+  /** Adds the metric of an access log. */
+  public Metrics with(AccessLog log) {
+    counter("ringo_http_access_log_dropped_lines", "Lines missing in the access log", log.dropped);
+    return this;
   }
 
   private static double secondsLeft(RebuildProgress rebuild) {

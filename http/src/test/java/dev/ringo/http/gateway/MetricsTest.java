@@ -46,6 +46,7 @@ final class MetricsTest {
                 .contains("{code=\"404\",method=\"GET\",route=\"/mon/data/<domain>/<key>\"} 1\n")
                 .contains("ringo_puts_total 1.0\n")
                 .contains("ringo_put_bytes_total 6.0\n")
+                .contains("ringo_http_access_log_dropped_lines_total 0.0\n")
                 .contains("ringo_takeovers_total 1.0\n"));
   }
 

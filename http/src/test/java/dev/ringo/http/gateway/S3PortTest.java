@@ -48,10 +48,12 @@ final class S3PortTest {
         include "ringo-disk.conf"
         ringo.journal.directory = "%s"
         ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
+        ringo.http { access-log = "%s", access-log-keys = on, trusted-proxies = ["127.0.0.0/8"] }
         """
                 .formatted(
                     Files.createDirectory(directory.resolve("data")),
-                    Files.writeString(directory.resolve("token"), ADMIN.secret())));
+                    Files.writeString(directory.resolve("token"), ADMIN.secret()),
+                    directory.resolve("access.log")));
     node.eventually(
         () -> assertThat(node.send("GET", Route.READY.path(), "").status()).isEqualTo(200));
     node.eventually(() -> assertThat(send(ADMIN, "PUT", "/bucket").status()).isEqualTo(200));
@@ -100,6 +102,88 @@ final class S3PortTest {
     node.eventually(() -> assertError("InvalidAccessKeyId", send(node, url)));
     assertThat(send(key("reader", "read=bucket"), "GET", "/bucket").status()).isEqualTo(200);
     assertThat(send(node, url).status()).isEqualTo(403);
+  }
+
+  private static String logged(Reply reply) {
+    return logged(
+        reply.header("x-amz-request-id").or(() -> reply.header("x-request-id")).orElseThrow());
+  }
+
+  private static String logged(String id) {
+    return LoggedRequestsTest.awaitLine(
+        directory.resolve("access.log"), "request_id:" + id + ",", node::eventually);
+  }
+
+  @Test
+  void theAccessLogShowsWhoDeletedWhat() throws IOException {
+    SdkSigner app = key("cleaner", "write=bucket");
+    String batch =
+        "<Delete><Quiet>true</Quiet><Object><Key>a/b c</Key><VersionId>null</VersionId></Object>"
+            + "<Object><Key>d</Key><VersionId>bad</VersionId></Object></Delete>";
+    String hops = "X-Forwarded-For: 192.0.2.1, 192.0.2.2";
+    String objects =
+        "objects:[{key:a/b%20c,version:null},{key:d,version:bad,error:InvalidArgument}]";
+    assertThat(logged(send(node, app.sign(Mode.HASHED, "POST", "/bucket?delete", batch, hops))))
+        .contains(
+            "client:192.0.2.2,token:cleaner,method:POST,operation:s3:DeleteObjects,", objects);
+    assertThat(
+            logged(
+                node.send(
+                    "POST", "/mon/s3/bucket?delete", batch, BEARER, "Ringo-Command: s3", hops)))
+        .contains(
+            "client:192.0.2.2,token:admin-token-file,", "s3:DeleteObjects,bucket:bucket,", objects);
+    assertThat(logged(send(app, "DELETE", "/bucket/e%0A?versionId=null")))
+        .contains("s3:DeleteObject,bucket:bucket,key:e%0A,version:null,status:204,bytes_in:0,");
+    assertThat(logged(node.send("DELETE", "/mon/versions/none/%ff?version=1", "", BEARER)))
+        .contains("bucket:none,key:%FF,version:1,");
+  }
+
+  @Test
+  void theAccessLogShowsRefusalsButNoCredentials() throws IOException {
+    assertThat(logged(send(new SdkSigner(ADMIN.keyId(), "wrong"), "GET", "/bucket/k")))
+        .contains(
+            "client:127.0.0.1,claimed_token:admin-token-file,",
+            "key:k,status:403,error:SignatureDoesNotMatch");
+    assertThat(logged(send(new SdkSigner(ADMIN.secret(), ADMIN.keyId()), "GET", "/")))
+        .contains("error:InvalidAccessKeyId")
+        .doesNotContain("token", ADMIN.secret());
+    assertThat(logged(node.send("GET", "/mon/data", "", BEARER + "x")))
+        .contains("status:401,error:unauthorized")
+        .doesNotContain("token", ADMIN.secret());
+    assertThat(
+            logged(
+                send(
+                    node, key("guest", "read=other").sign(Mode.PRESIGNED, "GET", "/bucket/k", ""))))
+        .contains(",token:guest,", "error:AccessDenied")
+        .doesNotContainPattern("[0-9a-f]{64}");
+  }
+
+  @Test
+  void theAccessLogCountsStreamedBytes() {
+    assertThat(
+            logged(
+                send(node, ADMIN.sign(Mode.HASHED, "PUT", "/bucket/logged", "v".repeat(600_000)))))
+        .contains("status:200,bytes_in:600000,bytes_out:0,");
+    assertThat(logged(send(ADMIN, "GET", "/bucket/logged")))
+        .contains("status:200,bytes_in:0,bytes_out:600000,");
+  }
+
+  @Test
+  void theAccessLogHasAnEndlessReplyOnceItsClientIsGone() {
+    node.send("POST", "/mon/data/followed?create", "", BEARER);
+    long micros;
+    try (Wire wire = node.connect()) {
+      wire.head("GET", "/mon/data/followed?follow", BEARER, "X-Request-Id: endless");
+      assertThat(wire.readHead().status()).isEqualTo(200);
+      long begin = System.nanoTime();
+      logged(node.send("POST", "/mon/data/followed/k", "v", BEARER));
+      wire.readChunk();
+      micros = (System.nanoTime() - begin) / 1000;
+      wire.reset();
+    }
+    String line = logged("endless");
+    assertThat(line).containsPattern("status:200,aborted:true,bytes_in:0,bytes_out:[1-9]");
+    assertThat(Long.parseLong(line.replaceAll(".*duration_us:|}", ""))).isGreaterThan(micros);
   }
 
   @Test

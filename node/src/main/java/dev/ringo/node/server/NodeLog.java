@@ -7,11 +7,9 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
-import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
-import ch.qos.logback.core.util.FileSize;
 import com.typesafe.config.Config;
+import dev.ringo.http.log.RollingFile;
 import dev.ringo.node.cli.CommandFailure;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -84,30 +82,12 @@ public final class NodeLog {
     return json;
   }
 
-  /** Creates a log file that is rotated by size. Old files are called FILE.1, FILE.2 and so on. */
   private static RollingFileAppender<ILoggingEvent> rolling(
       Config config, String name, Encoder<ILoggingEvent> encoder) {
-    // The nodes of 'ringo start-nodes' share their settings, so that each needs its own file name.
-    String tag = System.getProperty("ringo.log.tag", "").strip();
-    String file = tag.isEmpty() ? name : name + "-" + tag;
-    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
-    SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
-    size.setContext(context);
-    size.setMaxFileSize(new FileSize(config.getBytes("ringo.log.max-file-size")));
-    FixedWindowRollingPolicy window = new FixedWindowRollingPolicy();
-    window.setContext(context);
-    window.setParent(appender);
-    window.setFileNamePattern(file + ".%i");
-    window.setMaxIndex(config.getInt("ringo.log.max-rotated-files"));
-    appender.setContext(context);
-    appender.setFile(file);
-    appender.setEncoder(encoder);
-    appender.setTriggeringPolicy(size);
-    appender.setRollingPolicy(window);
-    size.start();
-    window.start();
-    appender.start();
+    long size = config.getBytes("ringo.log.max-file-size");
+    RollingFileAppender<ILoggingEvent> appender =
+        new RollingFile(name, size, config.getInt("ringo.log.max-rotated-files"))
+            .open((LoggerContext) LoggerFactory.getILoggerFactory(), encoder);
     if (!appender.isStarted()) {
       throw CommandFailure.usage("ringo.log.file=" + name + ": it cannot be written");
     }

@@ -9,6 +9,7 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
@@ -42,6 +43,8 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
 
   /** The outcome for one target, which is an element of the reply. */
   private sealed interface Outcome {
+    Target target();
+
     void write(XmlWriter xml);
   }
 
@@ -232,6 +235,13 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
     outcomes.stream()
         .filter(outcome -> !isQuiet || outcome instanceof Failed)
         .forEach(outcome -> outcome.write(xml));
-    return S3Replies.xml(xml);
+    var named = new AccessRecord.Deletions(outcomes.stream().map(ObjectDeletes::forLog).toList());
+    return S3Replies.xml(xml).addAttribute(AccessRecord.DELETIONS, named);
+  }
+
+  private static AccessRecord.Deletion forLog(Outcome outcome) {
+    Optional<String> error =
+        outcome instanceof Failed it ? Optional.of(it.cause().error().code()) : Optional.empty();
+    return new AccessRecord.Deletion(outcome.target().key(), outcome.target().version(), error);
   }
 }

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.s3.xml.XmlWriter;
@@ -99,6 +100,7 @@ public final class S3Exception extends RuntimeException {
     return HttpResponse.create()
         .withStatus(error.status())
         .addHeaders(headers)
+        .addAttribute(AccessRecord.ERROR, error.code())
         .withEntity(XML, xml.toBytes());
   }
 }
