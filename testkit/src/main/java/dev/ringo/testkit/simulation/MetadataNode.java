@@ -126,7 +126,12 @@ final class MetadataNode implements LogHost {
                             world.settings,
                             id,
                             new StoreLocation(
-                                address(), uid, "host" + number, zone, false, maxFormatVersion)))
+                                address(),
+                                uid,
+                                "host" + number / world.nodesPerHost,
+                                zone,
+                                false,
+                                maxFormatVersion)))
                 .orElseGet(() -> MetadataReplica.ofClient(this, world.settings, address())));
     run(MetadataReplica::register);
   }

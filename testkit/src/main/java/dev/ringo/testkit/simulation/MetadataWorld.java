@@ -39,6 +39,7 @@ final class MetadataWorld {
   final LogSettings settings;
   final MetadataLedger ledger = new MetadataLedger();
   final List<MetadataNode> nodes = new ArrayList<>();
+  int nodesPerHost = 1;
 
   /** Whether the members also form an Akka cluster, and restart when they are downed. */
   final boolean hasMembership;

@@ -97,6 +97,18 @@ final class MetadataLogTest {
   }
 
   @Test
+  void votersSpreadOverHostsThatJoinOneByOne() {
+    world.nodesPerHost = 3;
+    grow(3);
+    grow(3);
+    grow(2);
+    assertThat(
+            Stream.of(0, 1, 2)
+                .map(host -> world.voters().stream().filter(it -> it.number / 3 == host).count()))
+        .containsExactlyInAnyOrder(1L, 2L, 2L);
+  }
+
+  @Test
   void anAbsentVoterIsReplacedButNeverDropped() {
     grow(6);
     for (int i = 0; i < 3; i++) {
