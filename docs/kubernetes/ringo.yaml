@@ -12,6 +12,7 @@ data:
       node.host = ${POD_NAME}.ringo
       node.join = ["ringo-0.ringo:25520", "ringo-1.ringo:25520", "ringo-2.ringo:25520"]
       transport.port = 25521
+      http.s3.port = 9000
       tls.directory = /etc/ringo-tls
       http.admin-token-file = /etc/ringo-tls/token
     }
@@ -40,6 +41,7 @@ spec:
   selector: {app: ringo}
   ports:
     - {name: https, port: 15000}
+    - {name: s3, port: 9000}
 ---
 # Only Ringo pods may reach the node-to-node ports.
 apiVersion: networking.k8s.io/v1
@@ -55,6 +57,7 @@ spec:
             matchLabels: {app: ringo}
     - ports:
         - {port: 15000}
+        - {port: 9000}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -116,6 +119,7 @@ spec:
             - {name: cluster, containerPort: 25520}
             - {name: transport, containerPort: 25521}
             - {name: https, containerPort: 15000}
+            - {name: s3, containerPort: 9000}
           startupProbe:
             httpGet: {path: /ready, port: https, scheme: HTTPS}
             periodSeconds: 5
