@@ -346,6 +346,14 @@
                       </mapper>
                     </data>
                     <data>
+                      <src>${project.basedir}/src/main/package/ringo@.service</src>
+                      <type>file</type>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/lib/systemd/system</prefix>
+                      </mapper>
+                    </data>
+                    <data>
                       <src>${project.basedir}/src/main/package/copyright</src>
                       <type>file</type>
                       <mapper>

@@ -122,6 +122,7 @@ export default defineConfig({
         'docs/run/add-and-remove-nodes',
         'docs/run/replicas',
         'docs/run/zones-and-disks',
+        'docs/run/several-disks',
         'docs/run/restart-and-upgrade',
         'docs/run/kubernetes',
         'docs/run/replace-a-machine',

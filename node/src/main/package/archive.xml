@@ -22,6 +22,10 @@
       <outputDirectory>conf</outputDirectory>
     </file>
     <file>
+      <source>src/main/package/ringo@.service</source>
+      <outputDirectory>conf</outputDirectory>
+    </file>
+    <file>
       <source>src/main/package/compiler-directives.json</source>
       <outputDirectory>lib</outputDirectory>
     </file>

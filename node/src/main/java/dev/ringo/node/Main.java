@@ -28,6 +28,7 @@ import dev.ringo.node.cli.table.TableCommand;
 import dev.ringo.node.server.ConfigCommand;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeLog;
+import dev.ringo.node.server.SetupDisksCommand;
 import dev.ringo.node.server.StartCommand;
 import dev.ringo.node.server.local.StartNodesCommand;
 import dev.ringo.ring.NodeId;
@@ -82,7 +83,7 @@ public final class Main {
 
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Run nodes", "start start-nodes create-node invite config"),
+          new Group("Run nodes", "start start-nodes setup-disks create-node invite config"),
           new Group("Read and write", "put get head versions ls keys table"),
           new Group(
               "Manage domains and access",
@@ -152,6 +153,7 @@ public final class Main {
     return switch (name) {
       case "start" -> StartCommand.class;
       case "start-nodes" -> StartNodesCommand.class;
+      case "setup-disks" -> SetupDisksCommand.class;
       case "config" -> ConfigCommand.class;
       case "table" -> TableCommand.class;
       case "token" -> TokenCommand.class;

@@ -159,7 +159,7 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
    * Whether a directory has no more than a new file system, or an interrupted {@link #open}, leaves
    * in it.
    */
-  static boolean isEmpty(Path path) throws IOException {
+  public static boolean isEmpty(Path path) throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files.allMatch(
           file -> file.endsWith("lost+found") || file.endsWith(FILE + Disk.TEMP_SUFFIX));

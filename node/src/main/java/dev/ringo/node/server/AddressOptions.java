@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that {@code start} and {@code start-nodes} share. */
@@ -63,6 +64,11 @@ public final class AddressOptions {
   @Option(names = "--insecure", description = "Listens for other machines without encryption.")
   private boolean isInsecure;
 
+  /** Overrides the shared settings with those of an instance. Call it at most once. */
+  void select(Instance instance) {
+    settings = Stream.concat(settings.stream(), instance.settings(given()).stream()).toList();
+  }
+
   /** Returns the given settings. Options override the file. */
   UserSettings given() {
     return NodeConfig.given(configFile, settings())
@@ -74,10 +80,12 @@ public final class AddressOptions {
 
   /** Returns the node's address. Parts that are not given come from the last address. */
   public NodeAddress address(Supplier<Optional<NodeAddress>> last) {
-    boolean isComplete = host.isPresent() && port.isPresent() && httpPort.isPresent();
+    UserSettings given = given();
+    boolean isComplete =
+        Stream.of(UserSettings.HOST, UserSettings.PORT, UserSettings.HTTP_PORT)
+            .allMatch(key -> given.text(key).isPresent());
     NodeAddress fallback =
         (isComplete ? Optional.<NodeAddress>empty() : last.get()).orElse(NodeAddress.DEFAULT);
-    UserSettings given = given();
     return new NodeAddress(
         given.text(UserSettings.HOST).orElse(fallback.host()),
         given.port(UserSettings.PORT).orElse(fallback.port()),

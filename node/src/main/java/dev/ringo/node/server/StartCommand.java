@@ -96,6 +96,13 @@ public final class StartCommand implements Callable<Integer> {
       description = "The node's rack or availability zone. Replicas go to different zones.")
   private Optional<String> zone = Optional.empty();
 
+  @Option(
+      names = "--instance",
+      paramLabel = "N",
+      description =
+          "The node's number among those that share this machine and its settings, as after 'ringo setup-disks'. It gets its own ports, log files and metadata directory.")
+  private Optional<Integer> instance = Optional.empty();
+
   static final class InvitationConverter implements ITypeConverter<Invitation> {
 
     @Override
@@ -134,6 +141,7 @@ public final class StartCommand implements Callable<Integer> {
   /** Returns the settings of the node that would start. Creates no files. */
   Config config() {
     NodeConfig.checkFileAndProperties(addresses.configFile());
+    instance.map(Instance::new).ifPresent(addresses::select);
     UserSettings given = given();
     Optional<Path> data = given.text(UserSettings.DATA).map(Path::of);
     Config last =
@@ -149,9 +157,14 @@ public final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeConfig.checkFileAndProperties(addresses.configFile());
+    instance.map(Instance::new).ifPresent(addresses::select);
     UserSettings given = given();
     join = given.join();
     invitation = given.invitation();
+    if (instance.isPresent() && join.isEmpty()) {
+      throw CommandFailure.usage(
+          "--instance needs ringo.node.join, or each instance would form its own cluster");
+    }
     metadata = given.text(MetadataDirectory.SETTING).map(Path::of);
     Optional<Path> data = given.text(UserSettings.DATA).map(Path::of);
     Optional<NodeDisks> disks = data.map(this::disks);
@@ -159,6 +172,9 @@ public final class StartCommand implements Callable<Integer> {
       throw CommandFailure.usage("--metadata needs --data");
     }
     Optional<NodeDirectory> directory = disks.map(it -> open(it, data.orElseThrow()));
+    if (instance.isPresent()) {
+      Instance.inheritAuthority(metadata.orElseThrow());
+    }
     Optional<Path> own = metadata.or(() -> directory.map(NodeDirectory::path));
     NodeOptions options =
         new NodeOptions(
