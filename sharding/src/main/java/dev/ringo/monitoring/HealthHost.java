@@ -20,6 +20,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.tls.Certificates;
+import dev.ringo.rpc.tls.PublicCertificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -105,6 +106,7 @@ public final class HealthHost {
   private final Catalog catalog;
   private final StoreHealth store;
   private final Optional<Certificates> certificates;
+  private final Optional<PublicCertificate> publicCertificate;
 
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
@@ -117,6 +119,7 @@ public final class HealthHost {
     this.local = local;
     catalog = member.catalog();
     certificates = Certificates.of(member.config());
+    publicCertificate = PublicCertificate.of(member.config());
     store = local.health();
     replaceAfter = member.config().getDuration("ringo.replication.replace-after");
     long storeId =
@@ -193,7 +196,7 @@ public final class HealthHost {
     return now.with(
         badSince.update(now.badStates(totals.isUnderReplicated()), Instant.now()),
         certificates.map(
-            tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));
+            tls -> CertificateExpiry.of(view.self().orElseThrow(), tls, publicCertificate)));
   }
 
   private final class LocalSource implements HealthSource {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Pem;
+import dev.ringo.rpc.tls.PublicCertificate;
 import dev.ringo.rpc.tls.Trust;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -154,8 +155,14 @@ final class CertificateExpiryTest {
     Instant late = now.plus(Duration.ofDays(100));
     createAuthority(late);
     write("tls.crt", soon);
+    write("public.crt", late, "public.example");
     try (RingoCluster cluster =
-        RingoCluster.start(1, "ringo.tls.directory=" + directory, "ringo.http.tokens=off")) {
+        RingoCluster.start(
+            1,
+            "ringo.tls.directory=" + directory,
+            "ringo.http.tokens=off",
+            "ringo.http.tls.certificate=" + directory.resolve("public.crt"),
+            "ringo.http.tls.key=" + directory.resolve("tls.key"))) {
       gateway = URI.create("https://" + cluster.node(0).gateway().getAuthority());
       awaitHealth("\"state\":\"ok\"", "expires at " + soon);
       assertThat(get("/metrics")).containsPattern("certificate_remaining_seconds 8\\d{3}\\.0");
@@ -170,6 +177,12 @@ final class CertificateExpiryTest {
       awaitHealth("\"state\":\"ok\"", "\"expires\":\"" + late);
       assertThat(get("/mon/ring/health")).doesNotContain("expires at");
       assertThat(get("/ready")).startsWith("200");
+
+      assertThat(statusFor("public.example")).isEqualTo(200);
+      write("public.crt", soon, "public.example");
+      PublicCertificate.of(cluster.node(0).system().settings().config()).orElseThrow().reload();
+      awaitHealth("The public certificate of", "expires at " + soon);
+      assertThat(get("/metrics")).containsPattern("certificate_remaining_seconds 8\\d{3}\\.0");
     }
   }
 }

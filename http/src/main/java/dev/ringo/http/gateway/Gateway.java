@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.rpc.tls.Certificates;
+import dev.ringo.rpc.tls.PublicCertificate;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -64,7 +65,10 @@ public final class Gateway {
     Config config =
         ConfigFactory.parseMap(Map.of("ringo.http.host", host, "ringo.http.port", port))
             .withFallback(system.settings().config());
-    Optional<Supplier<SSLEngine>> tls = Certificates.of(config).map(own -> own::forClients);
+    Optional<Supplier<SSLEngine>> tls =
+        PublicCertificate.of(config)
+            .<Supplier<SSLEngine>>map(external -> external::forClients)
+            .or(() -> Certificates.of(config).map(own -> own::forClients));
     return bind(
             system,
             client,
@@ -103,7 +107,7 @@ public final class Gateway {
             services,
             tokens,
             settings,
-            settings.hostNames(Certificates.of(system.settings().config())),
+            settings.hostNames(system.settings().config()),
             connections::count,
             stopping);
     ConnectionStage stage =

@@ -15,6 +15,7 @@ import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.OpenFiles;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.rpc.tls.Certificates;
+import dev.ringo.rpc.tls.PublicCertificate;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -65,14 +66,19 @@ public record GatewaySettings(
   }
 
   /**
-   * Returns the names that browsers may use, including the host to listen on and the certificate's.
+   * Returns the names that browsers may use, including the host to listen on and the certificates'.
    */
-  HostNames hostNames(Optional<Certificates> tls) {
+  HostNames hostNames(Config config) {
+    Optional<Certificates> own = Certificates.of(config);
+    Optional<PublicCertificate> external = PublicCertificate.of(config);
     return new HostNames(
         Stream.concat(names.stream(), Stream.of(host))
             .map(name -> name.toLowerCase(Locale.ROOT))
             .collect(Collectors.toUnmodifiableSet()),
-        () -> tls.map(Certificates::hostNames).orElse(List.of()));
+        () ->
+            Stream.of(own.map(Certificates::hostNames), external.map(PublicCertificate::hostNames))
+                .flatMap(found -> found.orElse(List.of()).stream())
+                .toList());
   }
 
   private static GatewaySettings read(Config config) {

@@ -11,6 +11,7 @@ import dev.ringo.node.server.tls.OwnCertificates;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
+import dev.ringo.rpc.tls.PublicCertificate;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -62,6 +63,11 @@ public final class TlsBootstrap {
     String named = config.getString("ringo.tls.directory");
     if (named.isEmpty() || !TokenSettings.of(config).isOn()) {
       checkOpen(config.getBoolean("ringo.tls.insecure"), address, named.isEmpty());
+    }
+    try {
+      PublicCertificate.of(config);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage(e.getMessage());
     }
     if (named.isEmpty()) {
       return Optional.empty();
@@ -167,11 +173,12 @@ public final class TlsBootstrap {
         .scheduleWithFixedDelay(
             CHECK_INTERVAL,
             CHECK_INTERVAL,
-            this::checkCertificate,
+            () -> checkCertificates(system.settings().config()),
             system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
-  private void checkCertificate() {
+  private void checkCertificates(Config config) {
+    PublicCertificate.of(config).ifPresent(PublicCertificate::reload);
     try {
       renew();
     } catch (IOException | RuntimeException e) {

@@ -1,27 +1,17 @@
 package dev.ringo.rpc.tls;
 
 import com.typesafe.config.Config;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The key and the certificates of a directory, for all ports of a node. New connections use changed
@@ -29,12 +19,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class Certificates {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
-  private static final long RELOAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** The type of a subject alternative name that is a host name (RFC 5280). */
-  private static final int DNS_NAME = 2;
 
   /** The instances by directory, shared by all ports of a process. */
   private static final Map<Path, Certificates> BY_DIRECTORY = new ConcurrentHashMap<>();
@@ -55,24 +39,11 @@ public final class Certificates {
     }
   }
 
-  private final Path directory;
-  private volatile KeyFiles.Loaded loaded;
-  private volatile long checkedNanos = System.nanoTime();
-
-  /**
-   * The problem at the last check. Logged only if it persists: a file may have been half written.
-   */
-  private String problem = "";
-
-  private String loggedProblem = "";
+  private final Reloadable<KeyFiles> files;
 
   private Certificates(Path directory) {
-    this.directory = directory;
-    try {
-      this.loaded = KeyFiles.read(directory).load();
-    } catch (IOException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    files =
+        new Reloadable<>(KeyFiles.paths(directory), (found, isRenewal) -> KeyFiles.parse(found));
   }
 
   /** Returns the certificates in {@code ringo.tls.directory}; empty without encryption. */
@@ -113,12 +84,12 @@ public final class Certificates {
 
   /** Returns the current certificate. */
   public X509Certificate certificate() {
-    return current().certificate();
+    return key().leaf();
   }
 
   /** Returns when the certificate in use or one of its issuers expires. Reads no file. */
   public Instant expiry() {
-    return loaded.expiry();
+    return files.loaded().expiry();
   }
 
   /**
@@ -126,68 +97,25 @@ public final class Certificates {
    * no file.
    */
   public List<String> hostNames() {
-    X509Certificate certificate = loaded.certificate();
-    try {
-      List<?> names =
-          Stream.ofNullable(certificate.getSubjectAlternativeNames())
-              .flatMap(Collection::stream)
-              .filter(name -> name.get(0).equals(DNS_NAME))
-              .map(name -> name.get(1))
-              .toList();
-      return (names.isEmpty() ? commonNames(certificate) : names.stream())
-          .map(name -> name.toString().toLowerCase(Locale.ROOT))
-          .toList();
-    } catch (GeneralSecurityException | InvalidNameException e) {
-      // No client accepts a malformed name either.
-      return List.of();
-    }
-  }
-
-  private static Stream<?> commonNames(X509Certificate certificate) throws InvalidNameException {
-    LdapName subject = new LdapName(certificate.getSubjectX500Principal().getName());
-    return subject.getRdns().stream()
-        .filter(part -> part.getType().equals("CN"))
-        .map(Rdn::getValue);
+    return files.loaded().key().hostNames();
   }
 
   public Signer signer() {
-    KeyFiles.Loaded now = current();
-    return new Signer(now.files().certificate(), now.key());
+    CertifiedKey now = key();
+    return new Signer(now.file().text(), now.key());
   }
 
   /** Returns a context with the current key and trusted CAs. */
   public SSLContext context() {
-    return current().context();
+    return files.current().context();
   }
 
-  private KeyFiles.Loaded current() {
-    if (System.nanoTime() - checkedNanos > RELOAD_INTERVAL_NANOS) {
-      reload();
-    }
-    return loaded;
+  CertifiedKey key() {
+    return files.current().key();
   }
 
   /** Loads the files if they have changed. Blocks. */
-  public synchronized void reload() {
-    checkedNanos = System.nanoTime();
-    try {
-      KeyFiles files = KeyFiles.read(directory);
-      if (!files.equals(loaded.files())) {
-        loaded = files.load();
-        LOG.info(
-            "New certificates from {}, valid until {}",
-            directory,
-            loaded.certificate().getNotAfter().toInstant());
-      }
-      problem = "";
-      loggedProblem = "";
-    } catch (IOException e) {
-      boolean persists = e.getMessage().equals(problem);
-      problem = e.getMessage();
-      if (persists && !problem.equals(loggedProblem)) {
-        loggedProblem = problem;
-        LOG.error("Rejected the new certificates; still using the previous ones: {}", problem);
-      }
-    }
+  public void reload() {
+    files.reload();
   }
 }

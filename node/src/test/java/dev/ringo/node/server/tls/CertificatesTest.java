@@ -82,7 +82,7 @@ class CertificatesTest {
 
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
-    ((Logger) LoggerFactory.getLogger(Certificates.class)).addAppender(log);
+    ((Logger) LoggerFactory.getLogger(Certificates.class.getPackageName())).addAppender(log);
     Files.writeString(directory.resolve("tls.crt"), "half of it");
     Awaitility.await()
         .atMost(LIMIT)
