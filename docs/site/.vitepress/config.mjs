@@ -137,6 +137,7 @@ export default defineConfig({
         'docs/run/keep',
         'docs/run/prove',
         'docs/run/certificates',
+        'docs/run/nginx',
         'docs/run/tokens',
         'docs/run/monitor',
         'docs/run/access-log',
