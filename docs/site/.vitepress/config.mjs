@@ -121,6 +121,7 @@ export default defineConfig({
         'docs/run/index',
         'docs/run/add-and-remove-nodes',
         'docs/run/replicas',
+        'docs/run/quotas',
         'docs/run/zones-and-disks',
         'docs/run/several-disks',
         'docs/run/restart-and-upgrade',

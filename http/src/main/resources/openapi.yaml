@@ -188,6 +188,7 @@ paths:
         - $ref: '#/components/parameters/noindex'
         - $ref: '#/components/parameters/keep'
         - $ref: '#/components/parameters/keepSize'
+        - $ref: '#/components/parameters/quota'
         - $ref: '#/components/parameters/lock'
         - $ref: '#/components/parameters/compliance'
         - $ref: '#/components/parameters/hold'
@@ -307,6 +308,7 @@ paths:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/keep'
         - $ref: '#/components/parameters/keepSize'
+        - $ref: '#/components/parameters/quota'
         - $ref: '#/components/parameters/lock'
         - $ref: '#/components/parameters/compliance'
         - $ref: '#/components/parameters/hold'
@@ -1328,6 +1330,12 @@ components:
       description: Age at which values expire, such as 90d, 12h, 5m or 30s; `off` keeps them forever
       schema:
         type: string
+    quota:
+      in: query
+      name: quota
+      description: Size from which puts are refused, such as 10GB; `off` removes the limit
+      schema:
+        type: string
     keepSize:
       in: query
       name: keep-size
@@ -1613,6 +1621,7 @@ components:
             - no-such-table
             - no-such-token
             - outcome-unknown
+            - quota-exceeded
             - range-not-satisfiable
             - table-exists
             - timeout

@@ -39,6 +39,7 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   }
   await follow('documents');
   await page.getByText(/^7 objects/).waitFor();
+  await page.getByText(/Stored: \d/).waitFor();
   assert.ok((await page.locator('.objects').boundingBox()).y < 200);
   const buffer = randomBytes(17 * 2 ** 20);
   await page.locator('input[type=file]').setInputFiles({ name: 'talk.mp4', mimeType: 'video/mp4', buffer });

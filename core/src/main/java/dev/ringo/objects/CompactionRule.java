@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param delay the minimum time for which an entry is dead before it is removed
  * @param sealBytes the garbage from which a chunk is sealed before it is full
- * @param isUrgent whether the node is short of space, so that less garbage is worth the work
+ * @param isUrgent whether the node or the bucket is short of space, so that less garbage is worth
+ *     the work
  */
 public record CompactionRule(Duration delay, long sealBytes, boolean isUrgent) {
   /** Each dead entry slows down reads, however small it is. */
@@ -26,6 +27,14 @@ public record CompactionRule(Duration delay, long sealBytes, boolean isUrgent) {
   /** Returns the rule for a node that is short of space, whose delay is at most the given one. */
   public CompactionRule urgent(Duration maxDelay) {
     return new CompactionRule(delay.compareTo(maxDelay) < 0 ? delay : maxDelay, sealBytes, true);
+  }
+
+  /**
+   * Returns the rule for a bucket whose quota may be too small for {@code sealBytes} of garbage.
+   */
+  public CompactionRule within(long quota) {
+    return new CompactionRule(
+        delay, Math.min(sealBytes, quota / MAX_URGENT_AMPLIFICATION), isUrgent);
   }
 
   /** Returns the garbage that a dead entry counts as, including its blob. */

@@ -7,6 +7,7 @@ import dev.ringo.retention.PolicyChange.SetCreated;
 import dev.ringo.retention.PolicyChange.SetDefaultRetention;
 import dev.ringo.retention.PolicyChange.SetGrants;
 import dev.ringo.retention.PolicyChange.SetLifecycle;
+import dev.ringo.retention.PolicyChange.SetQuota;
 import dev.ringo.retention.PolicyChange.SetRegion;
 import dev.ringo.retention.PolicyChange.SetTags;
 import dev.ringo.retention.PolicyChange.SetVersioning;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -64,7 +66,8 @@ public record BucketSettings(PSortedSet<Flag> flags, List<BucketSetting> values)
           new SetDefaultRetention(0),
           new SetCors(List.of()),
           new SetLifecycle(List.of()),
-          new SetGrants(List.of()));
+          new SetGrants(List.of()),
+          new SetQuota(0));
 
   public boolean has(Flag flag) {
     return flags.contains(flag);
@@ -90,6 +93,12 @@ public record BucketSettings(PSortedSet<Flag> flags, List<BucketSetting> values)
   /** Returns it encoded as in the attributes of a version; 0 for none. */
   public long defaultRetention() {
     return get(SetDefaultRetention.class).encoded();
+  }
+
+  /** Returns the size in bytes from which puts are refused; empty if unlimited. */
+  public OptionalLong quota() {
+    long bytes = get(SetQuota.class).bytes();
+    return bytes > 0 ? OptionalLong.of(bytes) : OptionalLong.empty();
   }
 
   public BucketRules rules() {

@@ -218,4 +218,8 @@ public sealed interface PolicyChange {
   /** Replaces a bucket's public access. */
   @CodecTag(15)
   record SetGrants(List<PublicGrant> rules) implements BucketSetting {}
+
+  /** Sets the size from which a bucket or another domain refuses puts; 0 for no limit. */
+  @CodecTag(17)
+  record SetQuota(long bytes) implements BucketSetting {}
 }

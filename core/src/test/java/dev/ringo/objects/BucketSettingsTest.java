@@ -39,14 +39,15 @@ final class BucketSettingsTest {
                 RetentionPolicy.NONE.with(Bucket.parseSettings(all).orElseThrow())))
         .isEqualTo(all);
 
-    // A backup has the last three in the format of BucketRules.
+    // A backup has the rules in the format of BucketRules, and the quota in a field of its own.
     List<Class<?>> saved = new ArrayList<>();
     Bucket.parseSettings(all).orElseThrow().forEach(it -> saved.add(it.getClass()));
     saved.addAll(
         List.of(
             PolicyChange.SetCors.class,
             PolicyChange.SetLifecycle.class,
-            PolicyChange.SetGrants.class));
+            PolicyChange.SetGrants.class,
+            PolicyChange.SetQuota.class));
     assertThat(saved)
         .as("the settings in a backup")
         .contains(PolicyChange.BucketSetting.class.getPermittedSubclasses());

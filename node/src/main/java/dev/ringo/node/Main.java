@@ -20,6 +20,7 @@ import dev.ringo.node.cli.proof.ProveCommand;
 import dev.ringo.node.cli.remote.ClusterCommands;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
+import dev.ringo.node.cli.remote.QuotaCommand;
 import dev.ringo.node.cli.remote.ReplicasCommand;
 import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
@@ -87,7 +88,7 @@ public final class Main {
           new Group("Read and write", "put get head versions ls keys table"),
           new Group(
               "Manage domains and access",
-              "create domains replicas retention delete erase erasures token"),
+              "create domains replicas quota retention delete erase erasures token"),
           new Group("Move data", "import export cat tail"),
           new Group("Back up", "backup backups verify-backup restore"),
           new Group("Watch and change the cluster", "status ring scrub clock leave"),
@@ -172,6 +173,7 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
+      case "quota" -> method(QuotaCommand.class, name);
       case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(Versions.class, name);
       case "retention", "clock" -> method(RetentionCommands.class, name);

@@ -46,6 +46,7 @@ import dev.ringo.model.GetOptions;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.monitoring.LoadMeter;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.host.ReplicaHost;
@@ -100,6 +101,7 @@ public final class Services implements Extension {
   private final Reads reads;
   private final ScanRequests scans;
   private final Fences fences;
+  private final Quotas quotas;
   private final ObjectStore objects;
   private final Proofs proofs;
   private final RingoClient client;
@@ -141,8 +143,10 @@ public final class Services implements Extension {
     Puts puts =
         new Puts(
             member, local, requests, owners, chunks, ValueLimits.from(ringo), conditions, restores);
+    quotas = new Quotas(catalog, member.view(), member.rpc());
+    quotas.start(system);
     NativePuts nativePuts =
-        new NativePuts(catalog, new RequestsByName(catalog, chunks), gate, puts);
+        new NativePuts(catalog, new RequestsByName(catalog, chunks), gate, quotas, puts);
     ObjectLog log = new ObjectLog(member, reads, scans, puts, DEFAULT_OPTIONS);
     NativeReads nativeReads = new NativeReads(member, local, requests, reads, scans, log);
 
@@ -224,7 +228,7 @@ public final class Services implements Extension {
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(member, local);
     Eraser.start(member, local, host);
-    Compactor.start(member, local, scans, host);
+    Compactor.start(member, local, scans, quotas, host);
     RootRecorder.start(member, local, new ClosedRoots(tables));
     UploadCleaner.start(member, objects);
     LifecycleService.start(member, objects);
@@ -269,6 +273,10 @@ public final class Services implements Extension {
 
   public ScanRequests scans() {
     return scans;
+  }
+
+  public Quotas quotas() {
+    return quotas;
   }
 
   public Fences fences() {

@@ -35,6 +35,7 @@ class CatalogView {
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
   private final List<Consumer<DomainName>> domainListeners = new CopyOnWriteArrayList<>();
   private final Map<String, DomainName> publicByName = new ConcurrentSkipListMap<>();
+  private final Set<DomainName> withQuotas = ConcurrentHashMap.newKeySet();
   private final ChunkStates states = new ChunkStates();
   private volatile DomainsImage domains = DomainsImage.EMPTY;
 
@@ -107,6 +108,11 @@ class CatalogView {
       updated.ifPresent(it -> chunksOnlyIn(it, old).forEach(chunk -> list(chunk, internalName)));
       if (!before.policy(internalName).replicas().equals(counts(internalName))) {
         countsVersion.incrementAndGet();
+      }
+      if (updated.filter(it -> it.policy().bucket().quota().isPresent()).isPresent()) {
+        withQuotas.add(internalName);
+      } else {
+        withQuotas.remove(internalName);
       }
       domainListeners.forEach(listener -> listener.accept(internalName));
     }
@@ -225,6 +231,11 @@ class CatalogView {
         .limit(max)
         .map(CatalogEntry::of)
         .toList();
+  }
+
+  /** Returns the internal names of the domains that have a quota. */
+  public List<DomainName> withQuotas() {
+    return List.copyOf(withQuotas);
   }
 
   /** Returns the sorted names of the buckets in which anybody may read something. */

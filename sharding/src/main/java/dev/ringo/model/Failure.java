@@ -76,6 +76,7 @@ public record Failure(Reason reason, String message) {
         && reason != Reason.OTHER_KIND
         && reason != Reason.EXPIRED
         && reason != Reason.KEY_EXISTS
+        && reason != Reason.QUOTA_EXCEEDED
         && reason != Reason.NO_SUCH_VERSION
         && reason != Reason.INVALID;
   }
@@ -103,6 +104,8 @@ public record Failure(Reason reason, String message) {
     BUSY,
     /** The stores have reached their limit of stored bytes: gets still work, puts do not. */
     FULL,
+    /** The domain has reached its quota: remove data, or raise the quota. */
+    QUOTA_EXCEEDED,
     /** The owner or an in-sync replica did not answer within the caller's deadline. */
     TIMEOUT,
     /**

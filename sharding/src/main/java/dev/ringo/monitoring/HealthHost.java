@@ -84,6 +84,21 @@ public final class HealthHost {
     }
   }
 
+  /** Asks for the sizes of some domains, as {@link GetSizes} does. */
+  public record GetSizesOf(List<DomainName> internalNames, ActorRef<DomainSizes> replyTo)
+      implements HealthRequest {
+    @Override
+    public void respond(HealthHost host) {
+      host.refresh();
+      SizeTotals sizes = host.totals.sizes();
+      replyTo.tell(
+          new DomainSizes(
+              internalNames.stream()
+                  .flatMap(name -> sizes.of(name, 0, Long.MAX_VALUE).stream())
+                  .toList()));
+    }
+  }
+
   public record DomainSizes(List<DomainSize> domains) implements ControlMessage {}
 
   private static final long MIN_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

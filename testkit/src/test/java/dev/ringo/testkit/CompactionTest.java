@@ -15,6 +15,7 @@ import dev.ringo.metadata.Catalog;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.KeysResult;
 import dev.ringo.model.ValueResult;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -162,6 +164,7 @@ final class CompactionTest {
   @Test
   void spaceReturnsWhileANodeIsMissingAndOnItAfterItsReturn() {
     Bucket bucket = create("missing");
+    ringo("quota", "missing", "--size", "1GB");
     put(bucket, "large", BLOB_BYTES);
     cluster.crash(2);
     try {
@@ -177,6 +180,8 @@ final class CompactionTest {
     eventually(() -> assertBlobs(bucket, 1));
     assertThat(get(bucket, "large")).contains(content(BLOB_BYTES + 1));
     assertThat(get(bucket, "unseen")).isEmpty();
+    assertThat(Services.of(cluster.system(2)).member().catalog().withQuotas())
+        .contains(bucket.name());
   }
 
   @Test
@@ -241,6 +246,30 @@ final class CompactionTest {
 
     ringo("backup", target, "--full", "--keep", 1);
     assertThat(target.resolve("backups").toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void aRestoredQuotaHoldsOnAllNodesUntilADeletion(@TempDir Path target) {
+    put(create("limited"), "key", 60_000);
+    ringo("quota", "limited", "--size", "50kB");
+    ringo("backup", target);
+    join(client.delete(DomainName.of("limited"), TIMEOUT));
+    ringo("restore", target, "limited");
+    Bucket restored = join(store.buckets().find(DomainName.of("limited")));
+    assertThat(restored.name().deletions()).isOne();
+    List<Quotas> nodes =
+        IntStream.range(0, NODES)
+            .mapToObj(node -> Services.of(cluster.system(node)).quotas())
+            .toList();
+    nodes.forEach(it -> eventually(() -> assertThat(it.reached(restored.name())).hasValue(50_000)));
+    delete(restored, "key");
+    for (Quotas quotas : nodes) {
+      eventually(
+          () -> {
+            join(quotas.poll());
+            assertThat(quotas.reached(restored.name())).isEmpty();
+          });
+    }
   }
 
   @Test

@@ -48,6 +48,7 @@ public enum ErrorCode {
 
   /** The outcome of a write is unknown. Not 408, after which browsers repeat a request. */
   OUTCOME_UNKNOWN(504),
+  QUOTA_EXCEEDED(409),
   RANGE_NOT_SATISFIABLE(416),
   TABLE_EXISTS(409),
   TIMEOUT(408),

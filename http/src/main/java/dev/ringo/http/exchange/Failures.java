@@ -68,6 +68,7 @@ public final class Failures {
       case OTHER_KIND -> ErrorCode.IS_A_TABLE;
       case BUSY -> ErrorCode.BUSY;
       case FULL -> ErrorCode.FULL;
+      case QUOTA_EXCEEDED -> ErrorCode.QUOTA_EXCEEDED;
       case TIMEOUT -> ErrorCode.TIMEOUT;
       case UNAVAILABLE -> ErrorCode.UNAVAILABLE;
       case DAMAGED -> ErrorCode.DAMAGED;

@@ -6,6 +6,7 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.monitoring.Quotas;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +21,7 @@ public record GatewayContext(
     RingoClient client,
     MemberServices member,
     ObjectStore objects,
+    Quotas quotas,
     Proofs proofs,
     HostNames names,
     Budgets budgets,

@@ -13,6 +13,7 @@ import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.FailedDownloads;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
+import dev.ringo.http.management.BucketMetrics;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.PublicCertificate;
@@ -165,6 +166,7 @@ public final class Gateway {
             client,
             services.member(),
             services.objects(),
+            services.quotas(),
             services.proofs(),
             names,
             settings.budgets(),
@@ -174,8 +176,12 @@ public final class Gateway {
             settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
             stopping),
-        new Metrics(client, settings.budgets(), services.meter().totals(), connections)
-            .with(settings.accessLog()),
+        new Metrics(
+            client,
+            settings.budgets(),
+            services.meter().totals(),
+            new BucketMetrics(services.member().catalog(), services.quotas()),
+            connections).with(settings.accessLog()),
         tokens,
         settings.s3());
   }

@@ -281,6 +281,7 @@ final class S3RequestHandler {
       S3Operation operation = api.route(request);
       route = "s3:" + operation.name();
       span = Tracing.begin(request, route);
+      metrics.buckets().count(request.bucket(), request.isRead());
       return authorize(request, operation, !grant.equals(AccessKeys.Grant.ANONYMOUS))
           .thenCompose(allowed -> operation.run(allowed, id.text()))
           .thenApply(

@@ -24,12 +24,15 @@ import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +46,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Metrics for Prometheus: the gateway's requests, the storage of this node, the health of the
- * cluster, and the JVM. The number of series does not depend on the number of domains or healthy
- * nodes.
+ * cluster, and the JVM. Apart from {@link BucketMetrics}, the number of series does not depend on
+ * the number of domains or healthy nodes.
  */
 public final class Metrics {
 
@@ -55,6 +58,7 @@ public final class Metrics {
   };
 
   private final RingoClient client;
+  private final BucketMetrics buckets;
   private final PrometheusRegistry registry = new PrometheusRegistry();
 
   /** Whether the metrics of the JVM are registered. The node's start does not wait for them. */
@@ -197,8 +201,14 @@ public final class Metrics {
    *
    * @param connections returns the number of open connections
    */
-  public Metrics(RingoClient client, Budgets budgets, LoadTotals totals, IntSupplier connections) {
+  public Metrics(
+      RingoClient client,
+      Budgets budgets,
+      LoadTotals totals,
+      BucketMetrics buckets,
+      IntSupplier connections) {
     this.client = client;
+    this.buckets = buckets;
     counter("ringo_puts", "Values that were stored through this node", totals.puts());
     counter("ringo_gets", "Gets that were answered through this node", totals.gets());
     counter(
@@ -266,8 +276,13 @@ public final class Metrics {
     return Gauge.builder().name(name).help(help).register(registry);
   }
 
+  public BucketMetrics buckets() {
+    return buckets;
+  }
+
   /** Counts a request whose reply begins now. */
   public void count(Call call, HttpResponse reply, long nanos) {
+    buckets.count(call);
     count(call.request().method().value(), call.route().path(), reply, nanos);
   }
 
@@ -300,8 +315,9 @@ public final class Metrics {
             (health, node) -> {
               set(health, node.flatMap(NodeStatus::stats));
               setMetadata(health.metadata(), node.map(NodeStatus::node));
-              return text(ExpositionFormats.init().findWriter(call.header("Accept").orElse("")));
-            });
+              return ExpositionFormats.init().findWriter(call.header("Accept").orElse(""));
+            })
+        .thenCombine(buckets.collect(call.caller(), timeout), this::text);
   }
 
   private void set(ClusterHealth health, Optional<NodeStats> node) {
@@ -334,13 +350,15 @@ public final class Metrics {
         (gauge, value) -> gauge.set(own.map(value::applyAsDouble).orElse(Double.NaN)));
   }
 
-  private HttpResponse text(ExpositionFormatWriter writer) {
+  private HttpResponse text(ExpositionFormatWriter writer, List<MetricSnapshot> ofBuckets) {
     if (hasJvm.compareAndSet(false, true)) {
       JvmMetrics.builder().register(registry);
     }
+    List<MetricSnapshot> all = new ArrayList<>(ofBuckets);
+    registry.scrape().forEach(all::add);
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
-      writer.write(text, registry.scrape());
+      writer.write(text, new MetricSnapshots(all));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -20,6 +20,7 @@ public record DomainLine(
     @JsonInclude(NON_DEFAULT) boolean bucket,
     Optional<Long> entries,
     Optional<Long> size,
+    Optional<Long> quota,
     Optional<String> next,
     Optional<RetentionReply> retention,
     Optional<Long> expired,

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 public record RetentionReply(
     Optional<String> keep,
     OptionalLong keepSize,
+    OptionalLong quota,
     Optional<String> lock,
     Optional<String> compliance,
     List<String> holds,

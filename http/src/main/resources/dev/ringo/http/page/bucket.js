@@ -119,6 +119,13 @@ function ObjectVersions({ bucket, path, versioning, changes, onChange }) {
     <${Lazy} summary="Erase versions from all disks"><${Versions} domain=${bucket} ...${{ path, changes, onChange }} /><//>`;
 }
 
+function Usage({ size, quota }) {
+  return size !== undefined && html`
+    <span class="dim" title="Includes old versions, unfinished uploads, and deleted objects until they are compacted">
+      Stored: ${bytes(size)}${quota && ` of a quota of ${bytes(quota)}`}${size >= quota && html`. <strong>Uploads are refused.</strong>`}
+    </span>`;
+}
+
 export function Bucket({ bucket, target = '', isFolder, showsSettings, health }) {
   const heading = useRef();
   const [edits, setEdits] = useState(0);
@@ -137,6 +144,7 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health })
           ${last && html` / <bdi>${last}</bdi>`}
         </h2>
         <span class="count">${health?.public_buckets?.includes(bucket.domain) && html`<span class="tag">public</span>`}</span>
+        <${Usage} ...${bucket} />
         ${!showsSettings && html`<a href=${`#settings/${bucket.path}`}>Settings</a>`}
       </div>
       ${showsSettings ? html`<${Settings} ...${shared} />`

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.api.RouteSamples;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,7 @@ final class S3WebTest {
             """
             include "ringo-disk.conf"
             ringo.journal.directory = "%s"
+            ringo.compaction.delay-when-full = 500 ms
             ringo.value { max = 5 MiB, lifecycle-day = 1 s }
             ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
             """
@@ -314,6 +317,123 @@ final class S3WebTest {
     Reply stored = admin("GET", "/web/up/" + size + "/a.png", "");
     assertThat(stored.text().equals(file)).isTrue();
     assertThat(stored.header("content-type")).contains("image/png");
+  }
+
+  private static void setQuota(String bucket, String size) {
+    assertThat(
+            node.send("POST", "/mon/retention/" + bucket + "?quota=" + size, "", BEARER).status())
+        .isEqualTo(200);
+  }
+
+  private static void awaitNativePut(String bucket, int status) {
+    node.eventually(
+        () -> {
+          Services.of(node.system).quotas().poll().toCompletableFuture().join();
+          assertThat(node.send("POST", "/mon/data/" + bucket + "/probe", "", BEARER).status())
+              .isEqualTo(status);
+        });
+  }
+
+  private static String startUpload(String target) {
+    return target
+        + "?uploadId="
+        + admin("POST", target + "?uploads", "")
+            .text()
+            .replaceAll("(?s).*<UploadId>|</UploadId>.*", "");
+  }
+
+  @Test
+  void aQuotaRefusesAllNewDataButNoDeletion() throws Exception {
+    String completed = startUpload("/web/parts");
+    String aborted = startUpload("/web/parts");
+    String part = completed + "&partNumber=1";
+    String etag = admin("PUT", part, "v").header("etag").orElseThrow();
+    String source = "x-amz-copy-source: /web/closed";
+    setQuota("web", "1");
+    try {
+      awaitNativePut("web", 409);
+      assertThat(
+              List.of(
+                  send(ADMIN.sign(Mode.HASHED, "PUT", "/web/more", "v")),
+                  send(ADMIN.sign(Mode.HASHED, "PUT", "/web/more", "", source)),
+                  send(ADMIN.sign(Mode.HASHED, "POST", "/web/more?uploads", "")),
+                  send(ADMIN.sign(Mode.HASHED, "PUT", part, "v")),
+                  send(ADMIN.sign(Mode.HASHED, "PUT", part, "", source)),
+                  post(form("vv", "key=up/more", "Content-Type=image/png")),
+                  node.send("PUT", "/mon/s3/web/more", "v", BEARER, BRIDGE)))
+          .map(Reply::text)
+          .allMatch(it -> it.contains("<Code>QuotaExceeded<"));
+      assertThat(
+              List.of(
+                  node.send("POST", "/mon/data/web/more", "v".repeat(600_000), BEARER),
+                  node.send("POST", "/mon/versions/web/more", "v", BEARER, "If-None-Match: *"),
+                  node.send(
+                      "POST",
+                      "/mon/data/web?batch",
+                      "{\"key\":\"more\",\"value\":\"dg==\"}\n",
+                      BEARER,
+                      "Content-Type: application/x-ndjson")))
+          .map(Reply::text)
+          .allMatch(it -> it.contains("quota-exceeded"));
+      admin(
+          "POST",
+          completed,
+          "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>"
+              .formatted(etag));
+      assertThat(admin("GET", "/web/parts", "").text()).isEqualTo("v");
+      admin("DELETE", aborted, "");
+      admin("DELETE", "/web/parts", "");
+    } finally {
+      setQuota("web", "off");
+    }
+    admin("PUT", "/web/more", "v");
+  }
+
+  @Test
+  void deletingOrErasingLiftsTheRefusalOfAQuota() {
+    admin("PUT", "/limited", "");
+    node.send("POST", "/mon/data/plain?create", "", BEARER);
+    admin("PUT", "/limited/k", "v".repeat(60_000));
+    node.send("POST", "/mon/data/plain/k", "v".repeat(60_000), BEARER);
+    for (String name : List.of("limited", "plain")) {
+      setQuota(name, "50kB");
+      awaitNativePut(name, 409);
+    }
+    String id = "%08X00000001".formatted(Instant.now().getEpochSecond() - 60);
+    assertThat(node.send("POST", "/mon/data/plain/old?restore=" + id, "v", BEARER).status())
+        .isEqualTo(200);
+    admin("DELETE", "/limited/k", "");
+    assertThat(node.send("DELETE", "/mon/data/plain/k", "", BEARER).status()).isBetween(200, 202);
+    awaitNativePut("limited", 200);
+    awaitNativePut("plain", 200);
+  }
+
+  @Test
+  void usageIsShownToReadersAndOnlyAnAdministratorChangesAQuota() throws IOException {
+    admin("PUT", "/metered", "");
+    admin("PUT", "/metered/k", "v".repeat(5_000));
+    admin("GET", "/metered/k", "");
+    setQuota("metered", "1MB");
+    String user =
+        "Authorization: Bearer "
+            + token("metered", "read=metered&write=metered").get("token").asText();
+    node.send("GET", "/mon/data/metered/k", "", user);
+    node.send("GET", "/mon/data/invented/k", "", BEARER);
+    assertThat(node.send("POST", "/mon/retention/metered?quota=off", "", user).status())
+        .isEqualTo(403);
+    assertThat(node.send("GET", "/mon/data?size", "", user).text()).contains("\"quota\":1000000");
+    node.eventually(
+        () ->
+            assertThat(node.send("GET", "/metrics", "", user).text())
+                .containsPattern("ringo_bucket_stored_bytes\\{bucket=\"metered\"} 5\\d{3}\\.0")
+                .contains("ringo_bucket_quota_bytes{bucket=\"metered\"} 1000000.0")
+                .contains("ringo_bucket_requests_total{bucket=\"metered\",kind=\"read\"} 2.0")
+                .contains("ringo_bucket_requests_total{bucket=\"metered\",kind=\"write\"} 1.0")
+                .doesNotContain("bucket=\"web\""));
+    node.send("DELETE", "/mon/data/metered", "", BEARER);
+    assertThat(node.send("GET", "/metrics", "", BEARER).text())
+        .contains("bucket=\"web\"")
+        .doesNotContain("metered", "invented");
   }
 
   @Test

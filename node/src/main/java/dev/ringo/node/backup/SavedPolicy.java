@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 record SavedPolicy(
     Optional<String> keep,
     Optional<Long> keepSize,
+    Optional<Long> quota,
     Optional<String> lock,
     Optional<String> compliance,
     List<String> holds,
@@ -37,6 +38,7 @@ record SavedPolicy(
     return Stream.of(
             query("keep", keep, existing.keep),
             query("keep-size", keepSize, existing.keepSize),
+            query("quota", quota, existing.quota),
             query("lock", lock, existing.lock),
             query("compliance", compliance, existing.compliance),
             holds.stream().map(key -> "?hold=" + key))

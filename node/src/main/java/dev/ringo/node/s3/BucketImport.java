@@ -245,6 +245,11 @@ public final class BucketImport {
           !(e instanceof S3Exception refused && refused.statusCode() == INSUFFICIENT_STORAGE),
           "Ringo is full; add space and run the command again");
       verify(
+          !(e instanceof S3Exception limited
+              && limited.awsErrorDetails() != null
+              && "QuotaExceeded".equals(limited.awsErrorDetails().errorCode())),
+          "the bucket has reached its quota; raise it and run the command again");
+      verify(
           e instanceof CommandFailure || (source.isReachable() && target.isReachable()),
           "a bucket is no longer reachable; run the command again to resume");
       return false;

@@ -17,6 +17,7 @@ import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.DomainEnd;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.ScanCursor;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
@@ -37,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,6 +71,7 @@ public final class Compactor {
 
   private final MemberServices member;
   private final ScanRequests scans;
+  private final Quotas quotas;
   private final ReplicaActors actors;
   private final ClusterView view;
   private final NodeRpc rpc;
@@ -81,14 +84,17 @@ public final class Compactor {
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
   private final Set<ChunkInfo> requested = ConcurrentHashMap.newKeySet();
   private long polledNanos = System.nanoTime();
+  private long urgentPolledNanos = polledNanos;
 
   private Compactor(
       MemberServices member,
       LocalReplicaInventory local,
       ScanRequests scans,
+      Quotas quotas,
       ActorRef<ReplicaHost.Command> host) {
     this.member = member;
     this.scans = scans;
+    this.quotas = quotas;
     this.actors = new ReplicaActors(member, local, host);
     this.view = member.view();
     this.rpc = member.rpc();
@@ -107,8 +113,9 @@ public final class Compactor {
       MemberServices member,
       LocalReplicaInventory local,
       ScanRequests scans,
+      Quotas quotas,
       ActorRef<ReplicaHost.Command> host) {
-    Compactor compactor = new Compactor(member, local, scans, host);
+    Compactor compactor = new Compactor(member, local, scans, quotas, host);
     PermanentActor.start(
         member.system(),
         Behaviors.receive(Propose.class).onAnyMessage(compactor::onPropose).build(),
@@ -172,10 +179,14 @@ public final class Compactor {
       return urgentRule.pollInterval();
     }
     CompactionRule current = isNearlyFull() ? urgentRule : rule;
-    buckets.values().forEach(bucket -> bucket.setRule(current));
+    Set<DomainName> atQuota = setRules(current);
     if (start - polledNanos >= current.pollInterval().toNanos()) {
       polledNanos = start;
-      poll();
+      poll(buckets.keySet());
+    } else if (!atQuota.isEmpty()
+        && start - urgentPolledNanos >= urgentRule.pollInterval().toNanos()) {
+      urgentPolledNanos = start;
+      poll(atQuota);
     }
     Set<DomainName> busy = new HashSet<>();
     buckets.forEach(
@@ -193,6 +204,18 @@ public final class Compactor {
         });
     long pause = isNearlyFull() ? 0 : System.nanoTime() - start;
     return busy.isEmpty() ? urgentRule.pollInterval() : Duration.ofNanos(pause);
+  }
+
+  /** Returns the buckets at their quotas. They hurry, because their puts wait for compaction. */
+  private Set<DomainName> setRules(CompactionRule ofOthers) {
+    Set<DomainName> atQuota = new HashSet<>();
+    buckets.forEach(
+        (name, bucket) -> {
+          OptionalLong quota = quotas.reached(name);
+          bucket.setRule(quota.isPresent() ? urgentRule.within(quota.getAsLong()) : ofOthers);
+          quota.ifPresent(any -> atQuota.add(name));
+        });
+    return atQuota;
   }
 
   private void handleChanges() {
@@ -239,9 +262,8 @@ public final class Compactor {
   }
 
   /** Finds the buckets with new entries, without activating the others. */
-  private void poll() {
-    List<CatalogEntry> all =
-        buckets.keySet().stream().flatMap(name -> catalog.find(name).stream()).toList();
+  private void poll(Set<DomainName> names) {
+    List<CatalogEntry> all = names.stream().flatMap(name -> catalog.find(name).stream()).toList();
     for (int from = 0; from < all.size(); from += BUCKETS_PER_REQUEST) {
       List<CatalogEntry> page = all.subList(from, Math.min(all.size(), from + BUCKETS_PER_REQUEST));
       Map<DomainName, DomainEnd> ends =
@@ -256,7 +278,7 @@ public final class Compactor {
     local.damaged().stream()
         .filter(it -> it.isClosed() && it.stored().damage().unfound().isEmpty())
         .map(PublishedReplica::info)
-        .filter(info -> buckets.containsKey(info.domain()))
+        .filter(info -> names.contains(info.domain()))
         .forEach(info -> propose(member, info.domain(), info.number(), ScanCursor.START));
   }
 

@@ -9,6 +9,7 @@ import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ValueLimits;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.DefaultRetention;
 import dev.ringo.request.PolicyGate;
@@ -18,6 +19,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -25,7 +27,8 @@ import java.util.function.Function;
  * The puts of the native API, which name their domain as users do, and obey its policy.
  * Thread-safe.
  */
-public record NativePuts(Catalog catalog, RequestsByName byName, PolicyGate gate, Puts puts) {
+public record NativePuts(
+    Catalog catalog, RequestsByName byName, PolicyGate gate, Quotas quotas, Puts puts) {
 
   private static final Failure HAS_ATTRIBUTES =
       new Failure(
@@ -75,6 +78,13 @@ public record NativePuts(Catalog catalog, RequestsByName byName, PolicyGate gate
    */
   private CompletionStage<PutResult> putUnderPolicy(
       DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
+    // A restore must be complete: its later entries may delete the earlier ones.
+    Optional<String> overQuota =
+        options.id().isPresent() ? Optional.empty() : quotas.refusal(domain);
+    if (overQuota.isPresent()) {
+      return completedFuture(
+          new PutResult.NotStored(new Failure(Reason.QUOTA_EXCEEDED, overQuota.get())));
+    }
     Metadata metadata = options.metadata();
     boolean hasAttributes = !metadata.attributes().isEmpty();
     if (options.id().isPresent() && (hasAttributes || catalog.policy(domain).marksBucket())) {

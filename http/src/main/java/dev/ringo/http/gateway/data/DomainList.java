@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  * line has the number of domains.
  *
  * @param only the one name to list; empty for all
- * @param confirmed the catalog, if the list is to be confirmed with the other nodes
+ * @param confirmed whether the list is to be confirmed with the other nodes
  */
 record DomainList(
     RingoClient client,
@@ -40,7 +40,8 @@ record DomainList(
     Optional<DomainSearch> search,
     boolean withSizes,
     boolean withEnds,
-    Optional<Catalog> confirmed,
+    Catalog catalog,
+    boolean confirmed,
     Duration timeout) {
 
   private static final int PAGE = 500;
@@ -56,10 +57,9 @@ record DomainList(
 
   /** Updates the catalog if that was requested, and returns further fields of the last line. */
   private CompletionStage<Map<String, Object>> confirm() {
-    if (confirmed.isEmpty() || only.filter(name -> !caller.mayRead(name)).isPresent()) {
+    if (!confirmed || only.filter(name -> !caller.mayRead(name)).isPresent()) {
       return CompletableFuture.completedFuture(Map.of());
     }
-    Catalog catalog = confirmed.get();
     if (only.isEmpty()) {
       return catalog.sync(timeout).thenApply(isRead -> Map.of("confirmed", isRead));
     }
@@ -149,8 +149,9 @@ record DomainList(
 
   private DomainLine lineOf(
       CatalogEntry domain, Optional<DomainSize> size, Optional<DomainEnd> end) {
+    RetentionPolicy current = catalog.policy(domain.domain());
     Optional<RetentionPolicy> expiring =
-        confirmed.map(catalog -> catalog.policy(domain.domain())).filter(it -> it.first() > 0);
+        Optional.of(current).filter(it -> confirmed && it.first() > 0);
     return new DomainLine(
         domain.visibleName().toString(),
         PercentEncoding.encode(domain.visibleName().bytes()),
@@ -164,6 +165,7 @@ record DomainList(
         !domain.table() && domain.bucket(),
         size.map(DomainSize::entries),
         size.map(DomainSize::bytes),
+        current.bucket().quota().stream().boxed().findAny(),
         end.map(it -> it.next().toString()),
         end.map(it -> RetentionRequests.fieldsOf(it.retention())),
         expiring.map(RetentionPolicy::first),

@@ -20,7 +20,6 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
 import dev.ringo.model.CreateResult.CreateFailed;
@@ -87,9 +86,7 @@ public final class DomainRequests {
       boolean withEnds = call.parameters().flag("ends");
       Optional<DomainName> only =
           call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
-      Optional<Catalog> confirmed =
-          Optional.of(context.member().catalog())
-              .filter(any -> call.parameters().flag("confirmed"));
+      boolean confirmed = call.parameters().flag("confirmed");
       DomainList list =
           new DomainList(
               client,
@@ -98,6 +95,7 @@ public final class DomainRequests {
               DomainSearch.of(call.parameters(), context.member().catalog().states()),
               withSizes,
               withEnds,
+              context.member().catalog(),
               confirmed,
               call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());

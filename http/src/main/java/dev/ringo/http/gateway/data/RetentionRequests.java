@@ -62,7 +62,7 @@ public record RetentionRequests(RingoClient client) {
     parameters.allowOnly(
         Stream.concat(
                 Stream.of(others),
-                Stream.of("keep", "keep-size", "lock", "compliance", "hold", "timeout"))
+                Stream.of("keep", "keep-size", "quota", "lock", "compliance", "hold", "timeout"))
             .toList());
     List<PolicyChange> changes = new ArrayList<>();
     read(parameters, "keep", Age::parse, Duration.ZERO, Age.FORMAT + ", or 'off'")
@@ -70,6 +70,9 @@ public record RetentionRequests(RingoClient client) {
         .ifPresent(changes::add);
     read(parameters, "keep-size", RetentionRequests::bytes, 0L, "a size like 500GB, or 'off'")
         .map(PolicyChange::retentionBytes)
+        .ifPresent(changes::add);
+    read(parameters, "quota", RetentionRequests::bytes, 0L, "a size like 10GB, or 'off'")
+        .map(PolicyChange.SetQuota::new)
         .ifPresent(changes::add);
     read(parameters, "lock", RetentionRequests::time, Instant.EPOCH, DATE + ", or 'off'")
         .map(PolicyChange::lock)
@@ -168,6 +171,7 @@ public record RetentionRequests(RingoClient client) {
     return new RetentionReply(
         policy.retentionTime().map(Age::text),
         policy.retentionBytes(),
+        policy.bucket().quota(),
         ifInFuture(policy.lockEnd(), found),
         ifInFuture(policy.complianceEnd(), found),
         policy.holds().stream().map(PercentEncoding::encode).toList(),

@@ -10,12 +10,14 @@ import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.model.GetOptions;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Bucket;
 import dev.ringo.retention.BucketRules;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -24,6 +26,7 @@ import java.util.function.Function;
 public final class S3Api implements S3Handler {
 
   private final ObjectStore store;
+  private final Quotas quotas;
   private final BucketRequests buckets;
   private final ListRequests listings;
   private final ObjectReads reads;
@@ -40,6 +43,7 @@ public final class S3Api implements S3Handler {
   S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
     ObjectStore writer = context.objects().with(options.apply(context.timeouts().put()));
     this.store = context.objects().with(options.apply(context.timeouts().get()));
+    this.quotas = context.quotas();
     this.buckets =
         new BucketRequests(
             context, context.objects().with(options.apply(context.timeouts().create())));
@@ -114,11 +118,11 @@ public final class S3Api implements S3Handler {
       case LIST_OBJECTS -> inBucket(listings::objects);
       case LIST_OBJECTS_V2 -> inBucket(listings::objectsV2);
       case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);
-      case PUT_OBJECT -> inBucket(writes::put);
-      case COPY_OBJECT -> inBucket(writes::copy);
-      case CREATE_MULTIPART_UPLOAD -> inBucket(multipart::create);
-      case UPLOAD_PART -> inBucket(multipart::putPart);
-      case UPLOAD_PART_COPY -> inBucket(multipart::copyPart);
+      case PUT_OBJECT -> withinQuota(writes::put);
+      case COPY_OBJECT -> withinQuota(writes::copy);
+      case CREATE_MULTIPART_UPLOAD -> withinQuota(multipart::create);
+      case UPLOAD_PART -> withinQuota(multipart::putPart);
+      case UPLOAD_PART_COPY -> withinQuota(multipart::copyPart);
       case COMPLETE_MULTIPART_UPLOAD -> inBucket(multipart::complete);
       case ABORT_MULTIPART_UPLOAD -> inBucket(multipart::abort);
       case LIST_PARTS -> inBucket(uploads::parts);
@@ -137,6 +141,19 @@ public final class S3Api implements S3Handler {
       case PUT_OBJECT_TAGGING -> inBucket(tags::putOfObject);
       case DELETE_OBJECT_TAGGING -> inBucket(tags::deleteOfObject);
     };
+  }
+
+  /** Like {@link #inBucket}, for an operation that adds data. */
+  private Function<S3Request, CompletionStage<HttpResponse>> withinQuota(
+      BiFunction<S3Request, Bucket, CompletionStage<HttpResponse>> handler) {
+    return inBucket(
+        (request, bucket) -> {
+          Optional<String> refusal = quotas.refusal(bucket.name());
+          if (refusal.isPresent()) {
+            throw S3Error.QUOTA_EXCEEDED.exception(refusal.get());
+          }
+          return handler.apply(request, bucket);
+        });
   }
 
   /** Finds the request's bucket first, so that no body is received for a missing one. */

@@ -57,6 +57,7 @@ public enum S3Error {
   OBJECT_LOCK_CONFIGURATION_NOT_FOUND(404, "ObjectLockConfigurationNotFoundError"),
   OPERATION_ABORTED(409, "OperationAborted"),
   PRECONDITION_FAILED(412, "PreconditionFailed"),
+  QUOTA_EXCEEDED(403, "QuotaExceeded"),
   REQUEST_TIME_TOO_SKEWED(403, "RequestTimeTooSkewed"),
   REQUEST_TIMEOUT(400, "RequestTimeout"),
   SERVICE_UNAVAILABLE(503, "ServiceUnavailable"),

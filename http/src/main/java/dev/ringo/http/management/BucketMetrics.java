@@ -1,0 +1,135 @@
+package dev.ringo.http.management;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.image.DomainImage;
+import dev.ringo.monitoring.Quotas;
+import dev.ringo.monitoring.ReportedSizes;
+import dev.ringo.ring.DomainName;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The usage of buckets, and of other domains with quotas. Only a limited number get series, and
+ * keep them while they exist. Thread-safe.
+ */
+public final class BucketMetrics {
+  private static final int MAX_BUCKETS = 1_000;
+
+  private record Requests(LongAdder reads, LongAdder writes) {}
+
+  private final Catalog catalog;
+  private final Quotas quotas;
+
+  /** By visible name, in Latin-1. */
+  private final Map<String, Requests> tracked = new ConcurrentHashMap<>();
+
+  public BucketMetrics(Catalog catalog, Quotas quotas) {
+    this.catalog = catalog;
+    this.quotas = quotas;
+  }
+
+  /** Counts a request on the S3 port, if its bucket exists. */
+  public void count(String bucket, boolean isRead) {
+    increment(new String(bucket.getBytes(UTF_8), ISO_8859_1), isRead);
+  }
+
+  void count(Call call) {
+    switch (call.route()) {
+      case DOMAIN, VALUES, VERSIONS -> count(call, call.dataPrefix());
+      case S3 -> count(call, Call.S3);
+      default -> {}
+    }
+  }
+
+  private void count(Call call, String prefix) {
+    PercentEncoding.decodeLatin1(call.partsAfter(prefix + "/")[0])
+        .ifPresent(name -> increment(name, call.isGet()));
+  }
+
+  private void increment(String name, boolean isRead) {
+    track(name);
+    Requests requests = tracked.get(name);
+    if (requests != null) {
+      (isRead ? requests.reads() : requests.writes()).increment();
+    }
+  }
+
+  /** Concurrent calls may exceed the limit by one each. */
+  private void track(String name) {
+    if (!tracked.containsKey(name) && tracked.size() < MAX_BUCKETS && qualifies(name)) {
+      tracked.putIfAbsent(name, new Requests(new LongAdder(), new LongAdder()));
+    }
+  }
+
+  private boolean qualifies(String name) {
+    DomainImage domain = catalog.image().byName().get(name);
+    return domain != null
+        && (domain.policy().marksBucket() || domain.policy().bucket().quota().isPresent());
+  }
+
+  /** Returns the series of the buckets that a caller may read. The names of others are secret. */
+  CompletionStage<List<MetricSnapshot>> collect(Caller caller, Duration timeout) {
+    tracked.keySet().removeIf(name -> !qualifies(name));
+    catalog.withQuotas().forEach(domain -> track(domain.baseName().latin1()));
+    catalog.image().byName().keySet().forEach(this::track);
+    Map<DomainName, Requests> shown = new HashMap<>();
+    tracked.forEach((name, requests) -> shown.put(catalog.current(new DomainName(name)), requests));
+    shown.keySet().removeIf(domain -> !caller.mayRead(domain.baseName()));
+    return quotas
+        .measure(List.copyOf(shown.keySet()), timeout)
+        .thenApply(sizes -> snapshots(shown, sizes));
+  }
+
+  private List<MetricSnapshot> snapshots(Map<DomainName, Requests> shown, ReportedSizes sizes) {
+    GaugeSnapshot.Builder stored =
+        GaugeSnapshot.builder()
+            .name("ringo_bucket_stored_bytes")
+            .help("Size of a bucket, counting one replica");
+    GaugeSnapshot.Builder quota =
+        GaugeSnapshot.builder()
+            .name("ringo_bucket_quota_bytes")
+            .help("Size from which puts are refused");
+    CounterSnapshot.Builder requests =
+        CounterSnapshot.builder()
+            .name("ringo_bucket_requests")
+            .help("Requests for a bucket through this node");
+    shown.forEach(
+        (domain, counts) -> {
+          Labels labels = Labels.of("bucket", PercentEncoding.encode(domain.baseName().bytes()));
+          sizes.bytesOf(domain).ifPresent(bytes -> stored.dataPoint(gauge(labels, bytes)));
+          catalog
+              .policy(domain)
+              .bucket()
+              .quota()
+              .ifPresent(bytes -> quota.dataPoint(gauge(labels, bytes)));
+          requests.dataPoint(counter(labels.add("kind", "read"), counts.reads()));
+          requests.dataPoint(counter(labels.add("kind", "write"), counts.writes()));
+        });
+    return List.of(stored.build(), quota.build(), requests.build());
+  }
+
+  private static GaugeDataPointSnapshot gauge(Labels labels, long value) {
+    return GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build();
+  }
+
+  private static CounterDataPointSnapshot counter(Labels labels, LongAdder value) {
+    return CounterDataPointSnapshot.builder().labels(labels).value(value.doubleValue()).build();
+  }
+}
