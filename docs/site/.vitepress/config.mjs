@@ -114,7 +114,7 @@ export default defineConfig({
     },
     outline: [2, 3],
     sidebar: [
-      group('Get started', ['README', 'docs/start-http', 'docs/start-java', 'docs/start-python', 'docs/s3', 'docs/s3-web', 'docs/lifecycle', 'docs/rclone', 'docs/embed']),
+      group('Get started', ['README', 'docs/start-http', 'docs/start-java', 'docs/start-python', 'docs/s3', 'docs/s3-web', 'docs/lifecycle', 'docs/events', 'docs/rclone', 'docs/embed']),
       page('docs/concepts'),
       group('Install and configure', ['docs/install', 'docs/configuration', 'docs/from-minio', 'docs/from-ringo', 'docs/from-ram']),
       group('Operations', [

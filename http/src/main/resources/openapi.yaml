@@ -154,6 +154,7 @@ paths:
         - $ref: '#/components/parameters/to'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/follow'
+        - $ref: '#/components/parameters/events'
         - $ref: '#/components/parameters/versions'
         - $ref: '#/components/parameters/skipExpired'
         - $ref: '#/components/parameters/raw'
@@ -1124,6 +1125,13 @@ components:
       description: Maximum number of results
       schema:
         type: integer
+    events:
+      in: query
+      name: events
+      description: A flag. Follows the S3 events, by default from now on
+      allowEmptyValue: true
+      schema:
+        type: string
     follow:
       in: query
       name: follow

@@ -7,6 +7,7 @@ import dev.ringo.node.backup.RestoreCommand;
 import dev.ringo.node.backup.SalvageCommand;
 import dev.ringo.node.bulk.ExportCommand;
 import dev.ringo.node.bulk.ImportCommand;
+import dev.ringo.node.bulk.NotifyCommand;
 import dev.ringo.node.bulk.ReadCommands;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -89,7 +90,7 @@ public final class Main {
           new Group(
               "Manage domains and access",
               "create domains replicas quota retention delete erase erasures token"),
-          new Group("Move data", "import export cat tail"),
+          new Group("Move data", "import export cat tail notify"),
           new Group("Back up", "backup backups verify-backup restore"),
           new Group("Watch and change the cluster", "status ring scrub clock leave"),
           new Group("Recover from a loss", "forget accept-loss confirm-recovery salvage"),
@@ -160,6 +161,7 @@ public final class Main {
       case "token" -> TokenCommand.class;
       case "import" -> ImportCommand.class;
       case "export" -> ExportCommand.class;
+      case "notify" -> NotifyCommand.class;
       case "backup" -> BackupCommand.class;
       case "restore" -> RestoreCommand.class;
       case "salvage" -> SalvageCommand.class;

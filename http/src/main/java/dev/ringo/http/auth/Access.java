@@ -129,6 +129,7 @@ public record Access(Tokens tokens) {
     boolean isUnbounded =
         call.route() == Route.CLUSTER_EVENTS
             || call.parameters().flag("follow")
+            || call.parameters().flag("events")
             || call.parameters().flag("watch");
     if (!isUnbounded && call.request().entity() instanceof HttpEntity.Strict) {
       return dispatch.apply(call);
@@ -269,7 +270,7 @@ public record Access(Tokens tokens) {
     return metered(reply, size -> meter(holder, size));
   }
 
-  private static HttpResponse metered(HttpResponse reply, LongConsumer meter) {
+  static HttpResponse metered(HttpResponse reply, LongConsumer meter) {
     return reply.entity() instanceof HttpEntity.Chunked
         ? reply.transformEntityDataBytes(metered(meter))
         : reply;

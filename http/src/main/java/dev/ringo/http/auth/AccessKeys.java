@@ -103,7 +103,7 @@ public record AccessKeys(Access access) {
               Caller.UNRESTRICTED,
               Optional.empty(),
               size -> access.requireTokensOff(),
-              reply -> reply));
+              reply -> Access.metered(reply, size -> access.requireTokensOff())));
     } else if (!tokens.hasMasterKey()) {
       return CompletableFuture.failedFuture(
           S3Error.INVALID_ACCESS_KEY_ID.exception(MasterKey.MISSING));

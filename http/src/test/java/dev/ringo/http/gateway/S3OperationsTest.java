@@ -3,8 +3,11 @@ package dev.ringo.http.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Digests;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -12,8 +15,13 @@ import dev.ringo.http.exchange.Route;
 import dev.ringo.http.s3.signing.SdkSigner;
 import dev.ringo.http.s3.signing.SdkSigner.Mode;
 import dev.ringo.http.s3.signing.SdkSigner.Signed;
+import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.Scans;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -697,5 +705,106 @@ final class S3OperationsTest {
     put("/plain/1%202%2B3", "v");
     put("/plain/sum", "", SOURCE + "plain/1+2%2B3");
     assertThat(get("/plain/sum").text()).isEqualTo("v");
+  }
+
+  /** Opens a stream on the S3 port. */
+  private static Wire listen(SdkSigner key, String target) {
+    Wire wire = new Wire(node.s3Address());
+    wire.send(key.sign(Mode.HASHED, "GET", target, "").bytes());
+    assertThat(wire.readHead().status()).isEqualTo(200);
+    return wire;
+  }
+
+  private static Wire follow(String target) {
+    Wire wire = node.connect();
+    wire.head("GET", "/mon/data" + target, BEARER);
+    assertThat(wire.readHead().status()).isEqualTo(200);
+    return wire;
+  }
+
+  /** Reads until a number of lines have a field, and returns these lines. */
+  private static List<JsonNode> linesWith(String pointer, int count, Wire wire) throws IOException {
+    List<JsonNode> found = new ArrayList<>();
+    for (int chunks = 0; found.size() < count; chunks++) {
+      assertThat(chunks).as("chunks until %s", found).isLessThan(30);
+      for (String line : new String(wire.readChunk(), StandardCharsets.UTF_8).lines().toList()) {
+        found.add(new ObjectMapper().readTree(line));
+      }
+      found.removeIf(line -> line.at(pointer).isMissingNode());
+    }
+    return found;
+  }
+
+  @Test
+  void aListenerGetsTheLaterChangesThatItSelectedUntilItsKeyIsRevoked() throws IOException {
+    put("/heard", "");
+    put("/heard/in/earlier.txt", "");
+    try (Wire wire =
+        listen(
+            key("listener", "read=heard"),
+            "/heard?events=s3:ObjectRemoved:Delete&events=s3:ObjectCreated:*&prefix=in/&suffix=.txt")) {
+      put("/heard/out/a.txt", "");
+      put("/heard/in/a.jpg", "");
+      put("/heard/in/a%20b.txt", "value");
+      ok(send(ADMIN, "DELETE", "/heard/in/a%20b.txt", ""));
+      List<JsonNode> lines = linesWith("/Records/0", 2, wire);
+      assertThat(lines)
+          .map(it -> it.findValue("eventName").asText() + " " + it.findValue("key").asText())
+          .containsExactly("s3:ObjectCreated:Put in/a b.txt", "s3:ObjectRemoved:Delete in/a b.txt");
+      assertThat(lines.get(0).findValue("size").asLong()).isEqualTo(5);
+      assertThat(lines.get(0).findValue("eTag")).hasToString(etagOf("value"));
+
+      ok(node.send("DELETE", "/mon/tokens/listener", "", BEARER));
+      put("/heard/in/secret.txt", "");
+      assertThatThrownBy(() -> linesWith("/Records/0", 1, wire))
+          .isInstanceOf(UncheckedIOException.class);
+    }
+  }
+
+  @Test
+  void eventsResumeFromACursorAndDoNotDelayCompaction() throws IOException {
+    put("/resumed", "");
+    String start;
+    try (Wire wire = follow("/resumed?events")) {
+      start = linesWith("/next", 1, wire).get(0).get("next").asText();
+    }
+    // More than one page.
+    for (int i = 0; i < 8; i++) {
+      put("/resumed/a/b%20" + i, "v".repeat(200_000));
+    }
+    List<JsonNode> all;
+    try (Wire wire = follow("/resumed?events&from=" + start)) {
+      all = linesWith("/Records/0", 8, wire);
+    }
+    assertThat(all.get(0).findValue("key").asText()).isEqualTo("a%2Fb+0");
+    assertThat(all)
+        .map(it -> it.findValue("sequencer").asText())
+        .isSorted()
+        .doesNotHaveDuplicates();
+    try (Wire wire = follow("/resumed?events&from=" + all.get(5).get("next").asText())) {
+      assertThat(linesWith("/Records/0", 2, wire)).isEqualTo(all.subList(6, 8));
+    }
+    RecentScans awaited = Services.of(node.system).scans().recent();
+    assertThat(awaited.anyEndsBefore(DomainName.of("resumed"), Scans.END)).isFalse();
+    ok(node.send("GET", "/mon/data/resumed?versions", "", BEARER));
+    assertThat(awaited.anyEndsBefore(DomainName.of("resumed"), Scans.END)).isTrue();
+    assertThat(node.send("GET", "/mon/data/resumed?events&from=0:3:00000001", "", BEARER).text())
+        .contains("does not match");
+  }
+
+  @Test
+  void listeningFailsIfNoEventCanCome() throws IOException {
+    assertError("NoSuchBucket", get("/missing?events"));
+    assertError("InvalidRequest", get("/plain?events=s3:ObjectAccessed:*"));
+    put("/gone", "");
+    try (Wire s3 = listen(ADMIN, "/gone?events");
+        Wire http = follow("/gone?events")) {
+      ok(send(ADMIN, "DELETE", "/gone", ""));
+      put("/gone", "");
+      assertThat(linesWith("/code", 1, http).get(0).get("code").asText())
+          .isEqualTo("no-such-domain");
+      assertThatThrownBy(() -> linesWith("/Records/0", 1, s3))
+          .isInstanceOf(UncheckedIOException.class);
+    }
   }
 }

@@ -206,6 +206,30 @@ final class S3WebTest {
   }
 
   @Test
+  void neitherAPublicListingNorALinkToOneAllowsListening() throws GeneralSecurityException {
+    admin("PUT", "/overheard", "");
+    admin(
+        "PUT",
+        "/overheard?policy",
+        POLICY.replace("GetObject", "ListBucket").replace("web/open/*", "overheard"));
+    long expires = System.currentTimeMillis() / 1000 + 600;
+    String link =
+        "/overheard/?AWSAccessKeyId=%s&Expires=%s&Signature=%s"
+            .formatted(
+                ADMIN.keyId(),
+                expires,
+                PercentEncoding.encode(signV2("GET\n\n\n" + expires + "\n/overheard/")));
+    for (String listing : List.of("/overheard?prefix=", link)) {
+      assertThat(unsigned("GET", listing, "").status()).isEqualTo(200);
+      try (Wire wire = new Wire(node.s3Address())) {
+        wire.head("GET", listing + "&events");
+        assertThat(wire.readHead().status()).isEqualTo(403);
+      }
+    }
+    admin("DELETE", "/overheard", "");
+  }
+
+  @Test
   void aPolicyOpensOnlyWhatItNamesUntilItIsDeleted() {
     assertThat(unsigned("GET", "/web/open/k", "").text()).isEqualTo("public");
     assertThat(node.send("GET", "/mon/ring/health", "", BEARER).text())

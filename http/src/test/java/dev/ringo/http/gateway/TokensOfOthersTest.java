@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.cluster.Membership;
 import dev.ringo.format.Digests;
+import dev.ringo.http.s3.signing.SdkSigner;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokenRecord;
@@ -28,14 +29,20 @@ final class TokensOfOthersTest {
   @Timeout(55)
   @Test
   void aNodeInAutoModeRequiresTokensOnceAnotherOneDoes() {
-    try (RealNode node = RealNode.start();
-        Wire follower = node.connect()) {
+    try (RealNode node = RealNode.with("ringo.http.s3.port = 0");
+        Wire follower = node.connect();
+        Wire events = node.connect();
+        Wire listener = new Wire(node.s3Address())) {
 
       assertThat(node.send("GET", "/ready?timeout=60000", "").status()).isEqualTo(200);
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(200);
       assertThat(node.send("POST", "/mon/data/d?create", "").status()).isEqualTo(200);
       follower.head("GET", "/mon/data/d?follow");
-      assertThat(follower.readHead().status()).isEqualTo(200);
+      events.head("GET", "/mon/data/d?events");
+      listener.send(
+          new SdkSigner("any", "any").sign(SdkSigner.Mode.HASHED, "GET", "/d?events", "").bytes());
+      List<Wire> streams = List.of(follower, events, listener);
+      streams.forEach(it -> assertThat(it.readHead().status()).isEqualTo(200));
       String hash =
           Base64.getEncoder().encodeToString(Digests.sha256().digest("admin.x".getBytes(UTF_8)));
       Token first = new Token(hash, Token.Rights.ALL, 0, 0, 0, 0);
@@ -47,13 +54,15 @@ final class TokensOfOthersTest {
       assertThat(node.send("GET", "/mon/data", "", admin).status()).isEqualTo(200);
       assertThat(node.send("POST", "/mon/data/d/secret?timeout=60000", "v", admin).status())
           .isEqualTo(200);
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  assertThat(follower.readChunk()).asString().doesNotContain("secret");
-                }
-              })
-          .isInstanceOf(UncheckedIOException.class);
+      for (Wire stream : streams) {
+        assertThatThrownBy(
+                () -> {
+                  while (true) {
+                    assertThat(stream.readChunk()).asString().doesNotContain("secret");
+                  }
+                })
+            .isInstanceOf(UncheckedIOException.class);
+      }
     }
   }
 

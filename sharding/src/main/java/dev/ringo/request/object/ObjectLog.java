@@ -187,6 +187,11 @@ public final class ObjectLog {
         .thenApply(Optional::isPresent);
   }
 
+  /** Returns a page of the bucket with a user-visible name, without delaying compaction. */
+  public CompletionStage<ScanResult> changes(DomainName name, Scan scan, int max) {
+    return scans.unrecordedEntries(name, scan, max, options);
+  }
+
   /** Returns the heads of some entries from a position on, without delaying compaction. */
   public CompletionStage<ScanResult> heads(DomainName domain, ScanCursor from, int max) {
     return scans.unrecordedHeads(domain, Scan.of(from), max, options.skippingExpired());

@@ -62,7 +62,7 @@ public final class MinorityReads {
             .lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  boolean isInMinority() {
+  public boolean isInMinority() {
     return metadata.isInMinority();
   }
 

@@ -15,6 +15,7 @@ import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Scans of entries as they are stored, within the member's limits. Thread-safe. */
@@ -32,7 +33,15 @@ public record ScanRequests(
 
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int max, GetOptions options, Reads.View<ScanResult> view) {
-    return minority.entries(() -> scanByName(domain, scan, max, options, view));
+    return minority.entries(() -> scanByName(domain, scan, max, options, view, true));
+  }
+
+  /** Reads a page without delaying compaction. Fails in a minority, which sees no new entries. */
+  public CompletionStage<ScanResult> unrecordedEntries(
+      DomainName domain, Scan scan, int max, GetOptions options) {
+    return minority.isInMinority()
+        ? CompletableFuture.completedFuture(new ScanFailed(Failure.NO_MAJORITY))
+        : scanByName(domain, scan, max, options, Reads.View.raw(), false);
   }
 
   /**
@@ -41,11 +50,16 @@ public record ScanRequests(
    */
   public CompletionStage<ScanResult> unrecordedHeads(
       DomainName bucket, Scan scan, int max, GetOptions options) {
-    return page(bucket, scan, max, options, true);
+    return page(bucket, scan, Selection.heads(options.times()), max, options, false);
   }
 
   private CompletionStage<ScanResult> scanByName(
-      DomainName domain, Scan scan, int max, GetOptions options, Reads.View<ScanResult> view) {
+      DomainName domain,
+      Scan scan,
+      int max,
+      GetOptions options,
+      Reads.View<ScanResult> view,
+      boolean isRecorded) {
     long startNanos = System.nanoTime();
     return new RequestsByName(catalog, scans.chunks())
         .send(
@@ -57,7 +71,14 @@ public record ScanRequests(
                         internalName,
                         options,
                         ScanFailed::new,
-                        rest -> page(internalName, scan, max, rest, false))
+                        rest ->
+                            page(
+                                internalName,
+                                scan,
+                                Selection.all(rest.times()),
+                                max,
+                                rest,
+                                isRecorded))
                     .thenCompose(raw -> view.of(internalName, raw))
                     .thenApply(
                         result ->
@@ -68,9 +89,12 @@ public record ScanRequests(
   }
 
   private CompletionStage<ScanResult> page(
-      DomainName domain, Scan scan, int max, GetOptions options, boolean isForCompaction) {
-    Selection selection =
-        isForCompaction ? Selection.heads(options.times()) : Selection.all(options.times());
+      DomainName domain,
+      Scan scan,
+      Selection selection,
+      int max,
+      GetOptions options,
+      boolean isRecorded) {
     return reads.read(
         requests
             .checkRead()
@@ -84,7 +108,7 @@ public record ScanRequests(
                 .page(domain, scan, selection, max, options, budget)
                 .whenComplete(
                     (page, failure) -> {
-                      if (!isForCompaction && catalog.policy(domain).marksBucket()) {
+                      if (isRecorded && catalog.policy(domain).marksBucket()) {
                         recent.onPage(domain, scan, page);
                       }
                     }),

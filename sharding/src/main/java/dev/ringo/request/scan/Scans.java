@@ -45,6 +45,9 @@ import java.util.function.Supplier;
 public record Scans(
     KnownChunks chunks, ChunkReads reads, ClusterView view, NodeRpc rpc, ChunkStates states) {
 
+  /** Stands for the current end of a domain. The first page is empty, and has the real position. */
+  public static final ScanCursor END = new ScanCursor(Long.MAX_VALUE, 1);
+
   /**
    * The request for a page. {@code start} is the caller's cursor, from which {@code scan} may have
    * skipped ahead.
@@ -109,6 +112,10 @@ public record Scans(
                 return readToEndOf(context, last.chunks() - 1);
               } else if (last.mayBeIncomplete() && context.scan().from().chunk() > chunk) {
                 return completedFuture(new ScanFailed(Failure.NO_REPLICA));
+              } else if (context.start().equals(END)) {
+                return completedFuture(
+                    context.page(
+                        List.of(), last.cursorAt(chunk, last.upTo() + 1), Optional.empty()));
               }
               // A scan must reach the end of an incomplete chunk in order to report it.
               return seekAndRead(

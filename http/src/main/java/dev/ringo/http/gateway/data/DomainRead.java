@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway.data;
 
 import akka.NotUsed;
+import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
@@ -13,16 +14,14 @@ import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
-import dev.ringo.http.gateway.data.ValueWriter.Item;
 import dev.ringo.model.Failure;
-import dev.ringo.model.GetOptions;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
 import dev.ringo.model.ScanResult.Entry;
 import dev.ringo.model.ScanResult.ScanFailed;
 import dev.ringo.model.ValueLimits;
-import dev.ringo.ring.DomainName;
+import dev.ringo.request.scan.Scans;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * A read of a domain's entries at the pace of the client, with a position record at the end. Holds
@@ -50,20 +50,32 @@ final class DomainRead {
   /** Number of copies of a value in memory: as received, and as pieces of base64. */
   private static final int COPIES = 5;
 
-  /** Size of the pieces of a reply in bytes. The reply's charge covers it. */
-  private static final int PIECE = 128 * 1024;
-
   /** Interval at which a read that follows a domain polls for new entries. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+  /** Reads the pages of one domain, each with at most {@code max} entries. */
+  interface Scanner {
+    CompletionStage<ScanResult> page(Scan scan, int max);
+  }
+
+  /** The encoding of a reply. */
+  interface Format {
+    ContentType contentType();
+
+    default boolean canEncode(Entry entry) {
+      return true;
+    }
+
+    /** Whether the position follows each page with entries. */
+    boolean hasPagePositions();
+
+    /** Encodes entries, followed by the position unless it is empty. */
+    Source<ByteString, NotUsed> encode(
+        List<Entry> entries, Map<String, Object> position, GatewayContext context);
+  }
+
   /** The part of a domain that a request reads, up to a limit or without an end. */
-  record Query(
-      DomainName domain,
-      EntryFormat format,
-      Scan scan,
-      long limit,
-      boolean follow,
-      GetOptions options) {}
+  record Query(Scanner scanner, Format format, Scan scan, long limit, boolean follow) {}
 
   /** The number of entries sent, the cursor after them, and the time of the last heartbeat. */
   private record Position(long sent, ScanCursor next, long lastSentNanos) {}
@@ -85,18 +97,19 @@ final class DomainRead {
     return PAGE + (long) COPIES * limits.inline();
   }
 
-  CompletionStage<HttpResponse> respond() {
+  /** Starts the reply, or returns that of {@code onFailure} if the first page cannot be read. */
+  CompletionStage<HttpResponse> respond(Function<Failure, HttpResponse> onFailure) {
     return fetch(query.scan(), query.limit())
         .thenApply(
             first ->
                 first instanceof ScanFailed failed
-                    ? Failures.coded(failed.failure())
+                    ? onFailure.apply(failed.failure())
                     : reply(first));
   }
 
   private CompletionStage<ScanResult> fetch(Scan scan, long max) {
     int inOnePage = (int) Math.min(Integer.MAX_VALUE, max);
-    return client.entries(query.domain(), scan, inOnePage, query.options());
+    return query.scanner().page(scan, inOnePage);
   }
 
   private HttpResponse reply(ScanResult first) {
@@ -109,9 +122,7 @@ final class DomainRead {
     Source<ByteString, NotUsed> pieces =
         Page.from(() -> CompletableFuture.completedFuture(page(charged(first), begin)))
             .via(new ChargedReply<>(charge));
-    return StreamedReply.chunked(
-        query.format().hasFrames() ? Replies.BYTES : Replies.JSON_LINES,
-        budget.holdDuring(pieces, bytes));
+    return StreamedReply.chunked(query.format().contentType(), budget.holdDuring(pieces, bytes));
   }
 
   /** Charges for a page in follow mode. Returns a failure if the budget is exhausted. */
@@ -158,7 +169,8 @@ final class DomainRead {
     CompletableFuture<ScanResult> nextPage = prefetch(page, query.limit() - sent);
     long lastSent = isQuiet ? before.lastSentNanos() : System.nanoTime();
     Position now = new Position(sent, page.next(), lastSent);
-    boolean includesPosition = !isQuiet && query.format().hasFrames();
+    boolean includesPosition =
+        before.next().equals(Scans.END) || (!isQuiet && query.format().hasPagePositions());
     long bytes = bytesOf(page);
     return new Page(
         encode(entries, includesPosition ? positionFields(now) : Map.of()),
@@ -233,12 +245,7 @@ final class DomainRead {
     return Page.last(encode(List.of(), end));
   }
 
-  /** Encodes entries, followed by the position unless it is empty. */
   private Source<ByteString, NotUsed> encode(List<Entry> entries, Map<String, Object> position) {
-    List<Item> items = entries.stream().map(query.format()::itemOf).toList();
-    ByteString end =
-        position.isEmpty() ? ByteString.emptyByteString() : query.format().encodePosition(position);
-    return ValueWriter.charged(context, query.format() == EntryFormat.LINES, PIECE)
-        .write(items, end);
+    return query.format().encode(entries, position, context);
   }
 }

@@ -328,6 +328,8 @@ public final class DomainRequests {
       KeyQuery keys = KeyQuery.of(parameters);
       GetOptions options = call.getOptions();
       return () -> list(client.domain(domain).withGets(options), keys);
+    } else if (parameters.flag("events")) {
+      return BucketEvents.follow(call, domain, context);
     }
     EntryFormat format =
         parameters.flag("versions")
@@ -340,8 +342,10 @@ public final class DomainRequests {
       parameters.refuse(ErrorCode.BAD_PARAMETER, "to cannot be combined with follow.");
     }
     GetOptions options = parameters.flag("raw") ? call.getOptions().raw() : call.getOptions();
-    DomainRead.Query requested = new DomainRead.Query(domain, format, scan, limit, follow, options);
-    return () -> new DomainRead(requested, context).respond();
+    DomainRead.Query requested =
+        new DomainRead.Query(
+            (rest, max) -> client.entries(domain, rest, max, options), format, scan, limit, follow);
+    return () -> new DomainRead(requested, context).respond(Failures::coded);
   }
 
   private static EntryFormat framesFor(Call call) {

@@ -1,20 +1,25 @@
 package dev.ringo.http.gateway.data;
 
+import akka.NotUsed;
+import akka.http.javadsl.model.ContentType;
+import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.gateway.data.ValueWriter.Item;
 import dev.ringo.model.ScanResult.Entry;
 import dev.ringo.model.Value;
 import dev.ringo.model.Version;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The formats of entries and of the position records between them. */
-enum EntryFormat {
+enum EntryFormat implements DomainRead.Format {
   LINES,
   /** Lines with digests in place of the values. */
   VERSIONS,
@@ -25,11 +30,33 @@ enum EntryFormat {
 
   private static final ByteString FRAME_END = ByteString.fromArrayUnsafe(Frame.afterValue());
 
-  boolean hasFrames() {
+  /** Size of the pieces of a reply in bytes. The reply's charge covers it. */
+  private static final int PIECE = 128 * 1024;
+
+  private boolean hasFrames() {
     return this == FRAMES || this == LONG_FRAMES;
   }
 
-  boolean canEncode(Entry entry) {
+  @Override
+  public ContentType contentType() {
+    return hasFrames() ? Replies.BYTES : Replies.JSON_LINES;
+  }
+
+  @Override
+  public boolean hasPagePositions() {
+    return hasFrames();
+  }
+
+  @Override
+  public Source<ByteString, NotUsed> encode(
+      List<Entry> entries, Map<String, Object> position, GatewayContext context) {
+    ByteString end = position.isEmpty() ? ByteString.emptyByteString() : encodePosition(position);
+    return ValueWriter.charged(context, this == LINES, PIECE)
+        .write(entries.stream().map(this::itemOf).toList(), end);
+  }
+
+  @Override
+  public boolean canEncode(Entry entry) {
     return this != FRAMES || !entry.isLong();
   }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.gateway.data.BucketEvents;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 /** Serves the operations of {@link S3Route}. Thread-safe. */
 public final class S3Api implements S3Handler {
 
+  private final GatewayContext context;
   private final ObjectStore store;
   private final Quotas quotas;
   private final BucketRequests buckets;
@@ -42,6 +44,7 @@ public final class S3Api implements S3Handler {
   /** Creates the API with the options of its reads, given their timeout. */
   S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
     ObjectStore writer = context.objects().with(options.apply(context.timeouts().put()));
+    this.context = context;
     this.store = context.objects().with(options.apply(context.timeouts().get()));
     this.quotas = context.quotas();
     this.buckets =
@@ -118,6 +121,8 @@ public final class S3Api implements S3Handler {
       case LIST_OBJECTS -> inBucket(listings::objects);
       case LIST_OBJECTS_V2 -> inBucket(listings::objectsV2);
       case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);
+      case LISTEN_BUCKET_NOTIFICATION ->
+          inBucket((request, bucket) -> BucketEvents.listen(bucket, request.parameters(), context));
       case PUT_OBJECT -> withinQuota(writes::put);
       case COPY_OBJECT -> withinQuota(writes::copy);
       case CREATE_MULTIPART_UPLOAD -> withinQuota(multipart::create);

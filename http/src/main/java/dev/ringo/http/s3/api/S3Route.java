@@ -46,6 +46,7 @@ enum S3Route {
   LIST_OBJECTS(READ, bucket("GET")),
   LIST_OBJECTS_V2(READ, bucket("GET", "list-type")),
   LIST_OBJECT_VERSIONS(READ, bucket("GET", "versions")),
+  LISTEN_BUCKET_NOTIFICATION(READ, bucket("GET", "events")),
 
   PUT_OBJECT(APPEND, conditional(object("PUT"))),
   COPY_OBJECT(APPEND, conditional(copy(object("PUT")))),

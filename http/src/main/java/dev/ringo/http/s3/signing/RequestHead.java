@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param rawPath as it was sent
  * @param path decoded
- * @param parameters decoded
+ * @param parameters decoded; the values of {@link #REPEATABLE} are joined by line feeds
  * @param headers by lower-case name, repeated ones joined by commas
  */
 public record RequestHead(
@@ -37,6 +37,9 @@ public record RequestHead(
     Map<String, String> headers) {
 
   static final String AMZ = "x-amz-";
+
+  /** The only parameter that may be repeated. The order of its values has no meaning. */
+  static final String REPEATABLE = "events";
 
   /** Maximum number of headers, and of parameters. */
   private static final int MAX_FIELDS = 256;
@@ -99,9 +102,12 @@ public record RequestHead(
     requireFew(pairs.length);
     for (String pair : pairs) {
       String[] parts = pair.split("=", 2);
-      // A signature does not cover the order of parameters, so none of several could be preferred.
-      if (!pair.isEmpty()
-          && parameters.put(decode(parts[0]), parts.length == 1 ? "" : decode(parts[1])) != null) {
+      String name = decode(parts[0]);
+      String value = parts.length == 1 ? "" : decode(parts[1]);
+      if (name.equals(REPEATABLE)) {
+        parameters.merge(name, value, (first, next) -> first + "\n" + next);
+      } else if (!pair.isEmpty() && parameters.put(name, value) != null) {
+        // A signature does not cover the order of parameters, so none could be preferred.
         throw S3Error.INVALID_ARGUMENT.exception("A query parameter must not be repeated.");
       }
     }

@@ -140,7 +140,7 @@ public final class SignatureV4 implements Signature {
     String rawPath = encode(path).replace("%2F", "/");
     String hash =
         of(new RequestHead("GET", rawPath, path, query, Map.of("host", endpoint.getRawAuthority())))
-            .canonicalHash(rawPath);
+            .canonicalHash(rawPath, true);
     query.put(SIGNATURE, new SigningKey(secret, timestamp, scope).sign(ALGORITHM, hash));
     StringJoiner url = new StringJoiner("&", endpoint + rawPath + "?", "");
     query.forEach((name, value) -> url.add(encode(name) + "=" + encode(value)));
@@ -229,12 +229,19 @@ public final class SignatureV4 implements Signature {
   @Override
   public boolean isMadeWith(String secret) {
     SigningKey key = new SigningKey(secret, timestamp, scope);
-    if (key.verifies(signature, ALGORITHM, canonicalHash(head.rawPath()))) {
+    if (verifies(key, head.rawPath())) {
       return true;
     }
     // Browsers and proxies may escape other characters than the signer did.
     String path = encode(head.path()).replace("%2F", "/");
-    return !path.equals(head.rawPath()) && key.verifies(signature, ALGORITHM, canonicalHash(path));
+    return !path.equals(head.rawPath()) && verifies(key, path);
+  }
+
+  /** The specification sorts the values of a repeated parameter, but MinIO's Go client does not. */
+  private boolean verifies(SigningKey key, String path) {
+    return key.verifies(signature, ALGORITHM, canonicalHash(path, true))
+        || (head.parameters().containsKey(RequestHead.REPEATABLE)
+            && key.verifies(signature, ALGORITHM, canonicalHash(path, false)));
   }
 
   @Override
@@ -242,10 +249,19 @@ public final class SignatureV4 implements Signature {
     return new SignatureChain(new SigningKey(secret, timestamp, scope), signature);
   }
 
-  private String canonicalHash(String path) {
+  private String canonicalHash(String path, boolean sortsValues) {
     Map<String, String> sorted = new TreeMap<>();
     head.parameters().forEach((name, value) -> sorted.put(encode(name), encode(value)));
     sorted.remove(SIGNATURE);
+    sorted.computeIfPresent(
+        RequestHead.REPEATABLE,
+        (name, joined) -> {
+          String[] values = joined.split("%0A", -1);
+          if (sortsValues) {
+            Arrays.sort(values);
+          }
+          return String.join("&" + name + "=", values);
+        });
     StringJoiner query = new StringJoiner("&");
     sorted.forEach((name, value) -> query.add(name + "=" + value));
     StringBuilder headers = new StringBuilder();

@@ -16,7 +16,7 @@ public final class RouteSamples {
   private static final Map<Permission, String> LINES =
       Map.of(
           Permission.READ,
-              "GET /B,GET /B?list-type=2,GET /B?versions,GET /B?uploads,GET /B?versioning,GET /B?tagging,GET /B?acl,"
+              "GET /B,GET /B?list-type=2,GET /B?versions,GET /B?events,GET /B?uploads,GET /B?versioning,GET /B?tagging,GET /B?acl,"
                   + "GET /B?cors,GET /B?lifecycle,GET /B?policy,GET /B?object-lock,GET /B/K,HEAD /B/K,GET /B/K?attributes,"
                   + "GET /B/K?uploadId=1,GET /B/K?retention,GET /B/K?legal-hold,GET /B/K?tagging,GET /B/K?acl",
           Permission.APPEND,

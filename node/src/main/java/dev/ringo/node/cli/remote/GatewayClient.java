@@ -78,6 +78,11 @@ public final class GatewayClient {
     return request.onConnectionFailure(() -> gateways.reportFailure(base));
   }
 
+  /** Sends further requests to the next gateway if this one is still in use. */
+  public void leave(URI gateway) {
+    selector().reportFailure(gateway);
+  }
+
   /** Returns a gateway that answers, for a command with its own HTTP client. */
   public URI reachable() {
     return selector().reachable(PROBE_TIMEOUT);
