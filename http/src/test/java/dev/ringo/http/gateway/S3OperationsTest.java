@@ -32,6 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -179,6 +180,50 @@ final class S3OperationsTest {
     }
     put("/plain/kept?acl", "", "x-amz-acl: private");
     assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
+  }
+
+  /**
+   * Occupies all threads of a dispatcher until the reply has begun, and returns the reply's body.
+   */
+  private static String whileStalled(String dispatcher, Signed request) {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    int threads =
+        node.system
+            .settings()
+            .config()
+            .getInt(dispatcher + ".thread-pool-executor.fixed-pool-size");
+    try (Wire wire = new Wire(node.s3Address())) {
+      for (int i = 0; i < threads; i++) {
+        node.system.classicSystem().dispatchers().lookup(dispatcher).execute(resumed::join);
+      }
+      wire.send(request.bytes());
+      assertThat(wire.readHead().headers()).containsEntry("x-accel-buffering", "no");
+      resumed.complete(null);
+      StringBuilder body = new StringBuilder();
+      for (byte[] chunk = wire.readChunk(); chunk.length > 0; chunk = wire.readChunk()) {
+        body.append(new String(chunk, ISO_8859_1));
+      }
+      return body.toString();
+    } finally {
+      resumed.complete(null);
+    }
+  }
+
+  @Test
+  void aSlowCopyOrCompletionBeginsItsReplyEarly() {
+    String value = "v".repeat(300_000);
+    put("/plain/slow", value);
+    String source = SOURCE + "plain/slow";
+    String upload = beginUpload(ADMIN, "/plain/slow-parts");
+    Signed copy = ADMIN.sign(Mode.HASHED, "PUT", "/plain/slow-copy", "", source);
+    Signed part = ADMIN.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", "", source);
+    Signed completion = ADMIN.sign(Mode.HASHED, "POST", upload, partList(value));
+
+    assertThat(whileStalled("ringo.value.dispatcher", copy)).contains("<CopyObjectResult");
+    assertThat(whileStalled("ringo.value.dispatcher", part)).contains("<CopyPartResult");
+    assertThat(whileStalled("ringo.store.dispatcher", completion))
+        .contains("<CompleteMultipartUploadResult");
+    assertThat(get("/plain/slow-parts").text()).isEqualTo(value);
   }
 
   @Test

@@ -23,8 +23,8 @@ import dev.ringo.request.object.Content;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -106,25 +106,31 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
     int number = Arguments.partNumber(request.parameter("partNumber").orElse(""));
     return CopySource.find(store, request)
         .thenCompose(
-            source -> {
-              ByteRange range = rangeOf(request, source.version().size());
-              Function<ContentStream.Verified, HttpResponse> reply =
-                  part -> copied(part).addHeaders(source.headers());
-              if (Segments.areNeeded(context, range.length())) {
-                ContentStream content = source.stream(context, range, algorithmOf(upload));
-                return SlowReply.keepAlive(
-                    SplitWrite.ofPart(context, store.uploads(bucket), upload, number, content)
-                        .thenApply(reply),
-                    SlowReply.MAX_SILENCE,
-                    context.materializer());
-              }
-              return source.receive(
-                  context,
-                  range,
-                  bucket.name(),
-                  algorithmOf(upload),
-                  payload -> write(bucket, upload, number, payload).thenApply(reply));
-            });
+            source ->
+                SlowReply.keepAlive(
+                        copyRange(
+                            source,
+                            rangeOf(request, source.version().size()),
+                            bucket,
+                            upload,
+                            number),
+                        context.materializer())
+                    .thenApply(reply -> reply.addHeaders(source.headers())));
+  }
+
+  private CompletionStage<HttpResponse> copyRange(
+      CopySource source, ByteRange range, Bucket bucket, Upload upload, int number) {
+    if (Segments.areNeeded(context, range.length())) {
+      ContentStream content = source.stream(context, range, algorithmOf(upload));
+      return SplitWrite.ofPart(context, store.uploads(bucket), upload, number, content)
+          .thenApply(MultipartRequests::copied);
+    }
+    return source.receive(
+        context,
+        range,
+        bucket.name(),
+        algorithmOf(upload),
+        payload -> write(bucket, upload, number, payload).thenApply(MultipartRequests::copied));
   }
 
   private static ByteRange rangeOf(S3Request request, long size) {
@@ -168,22 +174,28 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
   CompletionStage<HttpResponse> complete(S3Request request, Bucket bucket) {
     EntryId id = idIn(request);
     WriteOptions options = Conditions.ofWrite(request, bucket);
-    return request
-        .body()
-        .partList(
-            Completion.MAX_BYTES,
-            body -> {
-              Completion completion = new Completion(request, body);
-              return store
-                  .uploads(bucket)
-                  .complete(request.key(), id, completion.etags(), completion, options)
-                  .thenApply(
-                      object -> {
-                        // An earlier request may have completed the upload.
-                        completion.verify(object.attributes());
-                        return completed(request, object);
-                      });
-            });
+    CompletableFuture<Void> parsed = new CompletableFuture<>();
+    CompletionStage<HttpResponse> reply =
+        request
+            .body()
+            .partList(
+                Completion.MAX_BYTES,
+                body -> {
+                  Completion completion = new Completion(request, body);
+                  parsed.complete(null);
+                  return store
+                      .uploads(bucket)
+                      .complete(request.key(), id, completion.etags(), completion, options)
+                      .thenApply(
+                          object -> {
+                            // An earlier request may have completed the upload.
+                            completion.verify(object.attributes());
+                            return completed(request, object);
+                          });
+                });
+    // The reply must not begin while the body arrives, whose memory stays reserved until the end.
+    return CompletableFuture.anyOf(parsed, reply.toCompletableFuture())
+        .thenCompose(any -> SlowReply.keepAlive(reply, context.materializer()));
   }
 
   private static HttpResponse completed(S3Request request, MultipartUploads.Completed object) {

@@ -22,7 +22,6 @@ import dev.ringo.request.object.Content;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** Serves PutObject and CopyObject. */
 record ObjectWrites(GatewayContext context, ObjectStore store) {
@@ -86,15 +85,18 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
         requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));
     NewObject object = new NewObject(bucket, request.key(), metadata, options);
     ByteRange all = new ByteRange(0, original.size());
-    Function<Completed, HttpResponse> reply = copy -> copied(copy).addHeaders(source.headers());
-    if (Segments.areNeeded(context, all.length())) {
-      CompletionStage<Completed> copy =
-          SplitWrite.ofObject(context, store, object, source.stream(context, all, algorithm));
-      return SlowReply.keepAlive(
-          copy.thenApply(reply), SlowReply.MAX_SILENCE, context.materializer());
-    }
-    return source.receive(
-        context, all, bucket.name(), algorithm, payload -> write(object, payload).thenApply(reply));
+    CompletionStage<HttpResponse> reply =
+        Segments.areNeeded(context, all.length())
+            ? SplitWrite.ofObject(context, store, object, source.stream(context, all, algorithm))
+                .thenApply(ObjectWrites::copied)
+            : source.receive(
+                context,
+                all,
+                bucket.name(),
+                algorithm,
+                payload -> write(object, payload).thenApply(ObjectWrites::copied));
+    return SlowReply.keepAlive(reply, context.materializer())
+        .thenApply(it -> it.addHeaders(source.headers()));
   }
 
   private static boolean replaces(S3Request request, String directive) {

@@ -9,8 +9,8 @@ import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.http.s3.xml.XmlElement;
 import dev.ringo.http.s3.xml.XmlWriter;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +31,7 @@ final class SlowReplyTest {
 
   /** Reads the reply, and lets the operation end only after a space has arrived. */
   private byte[] bodyAfter(Runnable end) {
-    return SlowReply.keepAlive(result, Duration.ofMillis(10), STREAMS)
+    return SlowReply.keepAlive(result, STREAMS)
         .thenCompose(
             reply ->
                 reply
@@ -40,13 +40,15 @@ final class SlowReplyTest {
                     .runFold(
                         ByteString.emptyByteString(),
                         (body, piece) -> {
-                          if (piece.utf8String().equals(" ")) {
+                          if (piece.utf8String().isBlank()) {
+                            assertThat(piece.size()).as("bytes per second").isGreaterThan(1);
                             end.run();
                           }
                           return body.concat(piece);
                         },
                         STREAMS))
         .toCompletableFuture()
+        .orTimeout(15, TimeUnit.SECONDS)
         .join()
         .toArray();
   }
