@@ -13,11 +13,44 @@ import java.util.Optional;
  * @param prefixes the patterns of the prefixes that may be listed; empty for all
  */
 public record PublicGrant(
-    Optional<String> id,
+    Syntax syntax,
     List<Action> actions,
     boolean coversBucket,
     List<String> keys,
     List<String> prefixes) {
+
+  /**
+   * What a statement says without effect, and OpenTofu expects back. Release 0.1.0 stored only the
+   * first two.
+   */
+  public sealed interface Syntax {
+
+    /** A statement without a {@code Sid}. */
+    @CodecTag(0)
+    record Unnamed() implements Syntax {}
+
+    /** A statement with a {@code Sid}. */
+    @CodecTag(1)
+    record Named(String id) implements Syntax {}
+
+    /**
+     * The form in a client's document.
+     *
+     * @param isBarePrincipal whether the principal is a string, and not an object with {@code AWS}
+     */
+    @CodecTag(2)
+    record Exact(Optional<String> id, Optional<String> policyId, boolean isBarePrincipal)
+        implements Syntax {}
+
+    default Exact exact() {
+      return this instanceof Exact exact
+          ? exact
+          : new Exact(
+              this instanceof Named named ? Optional.of(named.id()) : Optional.empty(),
+              Optional.empty(),
+              false);
+    }
+  }
 
   /** What a grant can allow. */
   public enum Action {

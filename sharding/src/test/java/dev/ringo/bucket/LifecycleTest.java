@@ -64,7 +64,7 @@ final class LifecycleTest {
   }
 
   private static Filter filter(String prefix, Map<String, String> tags) {
-    return new Filter(prefix, TreePMap.from(tags), Optional.empty(), Optional.empty(), false);
+    return new Filter(prefix, TreePMap.from(tags), Optional.empty(), Optional.empty());
   }
 
   private void create(PolicyChange... settings) throws Exception {

@@ -146,7 +146,7 @@ final class CatalogViewTest {
   void publicBucketsFollowGrantsDeletionsAndSnapshots() {
     PublicGrant grant =
         new PublicGrant(
-            Optional.empty(),
+            new PublicGrant.Syntax.Unnamed(),
             List.of(PublicGrant.Action.GET_OBJECT),
             false,
             List.of("*"),

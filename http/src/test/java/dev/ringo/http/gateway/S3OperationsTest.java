@@ -153,6 +153,30 @@ final class S3OperationsTest {
   }
 
   @Test
+  void aBucketIsCreatedWithItsTags() {
+    String tagged =
+        TAGGING.replace("Tagging", "CreateBucketConfiguration").replace("TagSet", "Tags");
+    put("/labelled", tagged);
+    put("/labelled", tagged);
+    assertError(
+        "BucketAlreadyOwnedByYou", send(ADMIN, "PUT", "/labelled", tagged.replace(">v<", ">w<")));
+    assertThat(texts("Value", get("/labelled?tagging"))).containsExactly("v");
+  }
+
+  @Test
+  void lifecycleRulesHaveOnlyTheDefaultMinimumSizeOfTransitions() {
+    String header = "x-amz-transition-default-minimum-object-size";
+    String rules =
+        "<LifecycleConfiguration><Rule><Status>Disabled</Status><Filter/><Expiration><Days>9</Days></Expiration></Rule></LifecycleConfiguration>";
+    put("/ruled", "");
+    put("/ruled?lifecycle", rules, header + ": all_storage_classes_128K");
+    assertThat(get("/ruled?lifecycle").header(header)).contains("all_storage_classes_128K");
+    assertError(
+        "InvalidArgument",
+        send(ADMIN, "PUT", "/ruled?lifecycle", rules, header + ": varies_by_storage_class"));
+  }
+
+  @Test
   void anUnsupportedOptionIsRefusedAndChangesNothing() {
     put("/plain/kept", "old");
     for (String header :

@@ -172,8 +172,7 @@ final class ClockIT {
     return new LifecycleRule(
         prefix,
         true,
-        new LifecycleRule.Filter(
-            prefix, TreePMap.empty(), Optional.empty(), Optional.empty(), false),
+        new LifecycleRule.Filter(prefix, TreePMap.empty(), Optional.empty(), Optional.empty()),
         new LifecycleRule.Current(days, Optional.empty(), false),
         LifecycleRule.Noncurrent.NEVER,
         0);

@@ -86,8 +86,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
         .document(
             Arguments.MAX_DOCUMENT_BYTES,
             body -> {
-              List<PolicyChange> rules = new ArrayList<>();
-              regionIn(body).map(Bucket::regionRule).ifPresent(rules::add);
+              List<PolicyChange> rules = new ArrayList<>(settingsIn(body));
               if (Arguments.flag(
                   LockHeaders.BUCKET_ENABLED, request.header(LockHeaders.BUCKET_ENABLED))) {
                 rules.add(PolicyChange.OBJECT_LOCK);
@@ -134,18 +133,28 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
             });
   }
 
-  private static Optional<String> regionIn(byte[] body) {
+  private static List<PolicyChange> settingsIn(byte[] body) {
     if (body.length == 0) {
-      return Optional.empty();
+      return List.of();
     }
     XmlElement configuration = XmlElement.parse(body, "CreateBucketConfiguration");
-    if (Stream.of("Location", "Bucket", "Tags")
-        .anyMatch(name -> configuration.child(name).isPresent())) {
-      throw S3Error.NOT_IMPLEMENTED.exception("Only LocationConstraint is supported.");
+    if (Stream.of("Location", "Bucket").anyMatch(name -> configuration.child(name).isPresent())) {
+      throw S3Error.NOT_IMPLEMENTED.exception("Only LocationConstraint and Tags are supported.");
     }
+    configuration.allow("LocationConstraint", "Tags");
+    Optional<PolicyChange> tags =
+        configuration
+            .child("Tags")
+            .map(it -> Tags.inElements(it.allow("Tag").children("Tag"), Tags.MAX_PER_BUCKET))
+            .filter(it -> !it.isEmpty())
+            .map(Bucket::tagChange);
+    return Stream.concat(regionIn(configuration).map(Bucket::regionRule).stream(), tags.stream())
+        .toList();
+  }
+
+  private static Optional<String> regionIn(XmlElement configuration) {
     Optional<String> region =
         configuration
-            .allow("LocationConstraint")
             .text("LocationConstraint")
             .filter(name -> !name.isEmpty() && !name.equals(DEFAULT_REGION));
     if (region.isPresent() && !REGION.matcher(region.get()).matches()) {

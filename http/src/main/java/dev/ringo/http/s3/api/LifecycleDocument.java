@@ -8,6 +8,7 @@ import dev.ringo.retention.LifecycleRule;
 import dev.ringo.retention.LifecycleRule.Current;
 import dev.ringo.retention.LifecycleRule.Filter;
 import dev.ringo.retention.LifecycleRule.Noncurrent;
+import dev.ringo.retention.LifecycleRule.Syntax;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -67,13 +68,15 @@ final class LifecycleDocument {
     if (!status.equals("Enabled") && !status.equals("Disabled")) {
       throw new MalformedXmlException("Status must be Enabled or Disabled.");
     }
+    List<XmlElement> levels = levelsIn(xml);
     LifecycleRule rule =
         new LifecycleRule(
             xml.text("ID")
                 .filter(id -> !id.isEmpty())
                 .orElseGet(() -> UUID.randomUUID().toString()),
             status.equals("Enabled"),
-            filterIn(xml),
+            filterIn(levels),
+            syntaxOf(xml, levels),
             xml.child("Expiration").map(LifecycleDocument::currentIn).orElse(Current.NEVER),
             xml.child(NONCURRENT).map(LifecycleDocument::noncurrentIn).orElse(Noncurrent.NEVER),
             xml.child(ABORT)
@@ -91,14 +94,31 @@ final class LifecycleDocument {
     return rule;
   }
 
-  /** All conditions apply, inside {@code And} or not. */
-  private static Filter filterIn(XmlElement rule) {
+  /** Returns a rule, and its {@code Filter} and {@code And} if it has them. */
+  private static List<XmlElement> levelsIn(XmlElement rule) {
     Optional<XmlElement> filter =
         rule.child("Filter").map(it -> it.allow("And", "Prefix", "Tag", LARGER, SMALLER));
     Optional<XmlElement> and =
         filter.flatMap(it -> it.child("And")).map(it -> it.allow("Prefix", "Tag", LARGER, SMALLER));
-    List<XmlElement> levels =
-        Stream.of(Optional.of(rule), filter, and).flatMap(Optional::stream).toList();
+    return Stream.of(Optional.of(rule), filter, and).flatMap(Optional::stream).toList();
+  }
+
+  private static Syntax syntaxOf(XmlElement rule, List<XmlElement> levels) {
+    List<String> tags =
+        levels.stream()
+            .flatMap(it -> it.children("Tag").stream())
+            .map(tag -> tag.requiredText("Key"))
+            .toList();
+    // Outside And, SDKs would read only one of the tags back, and so widen the rule.
+    return new Syntax.Exact(
+        tags.size() > 1 ? 2 : levels.size() - 1,
+        levels.size() == 1 || levels.stream().anyMatch(it -> it.child("Prefix").isPresent()),
+        tags,
+        rule.child("Expiration").flatMap(it -> it.child(MARKERS)).isPresent());
+  }
+
+  /** All conditions apply, inside {@code And} or not. */
+  private static Filter filterIn(List<XmlElement> levels) {
     List<String> prefixes = levels.stream().map(it -> it.text("Prefix").orElse("")).toList();
     String prefix = Collections.max(prefixes, Comparator.comparingInt(String::length));
     Arguments.checkKey(prefix);
@@ -112,8 +132,7 @@ final class LifecycleDocument {
                 levels.stream().flatMap(it -> it.children("Tag").stream()).toList(),
                 Tags.MAX_PER_OBJECT)),
         levels.stream().flatMap(it -> it.number(LARGER).stream()).max(Long::compare),
-        levels.stream().flatMap(it -> it.number(SMALLER).stream()).min(Long::compare),
-        filter.isEmpty());
+        levels.stream().flatMap(it -> it.number(SMALLER).stream()).min(Long::compare));
   }
 
   private static long conditionsBesidesPrefix(Filter filter) {
@@ -168,13 +187,16 @@ final class LifecycleDocument {
       xml.start("Rule")
           .add("ID", rule.id())
           .add("Status", rule.isEnabled() ? "Enabled" : "Disabled");
-      writeFilter(rule.filter(), xml);
+      Syntax.Exact syntax = exactSyntax(rule);
+      writeFilter(rule.filter(), syntax, xml);
       Current current = rule.current();
-      if (!current.equals(Current.NEVER)) {
+      if (!current.equals(Current.NEVER) || syntax.hasMarkerFlag()) {
         xml.start("Expiration")
             .add("Days", ifSet(current.days()))
             .add("Date", current.date())
-            .add(MARKERS, Optional.of(true).filter(any -> current.removesMarkers()))
+            .add(
+                MARKERS,
+                Optional.of(current.removesMarkers()).filter(any -> syntax.hasMarkerFlag()))
             .end();
       }
       if (!rule.noncurrent().equals(Noncurrent.NEVER)) {
@@ -190,19 +212,28 @@ final class LifecycleDocument {
     return xml;
   }
 
-  private static void writeFilter(Filter filter, XmlWriter xml) {
-    long others = conditionsBesidesPrefix(filter);
-    Optional<String> prefix =
-        Optional.of(filter.prefix()).filter(it -> !it.isEmpty() || others == 0);
-    List<String> levels =
-        filter.isBarePrefix()
-            ? List.of()
-            : others + prefix.stream().count() > 1 ? List.of("Filter", "And") : List.of("Filter");
+  private static Syntax.Exact exactSyntax(LifecycleRule rule) {
+    if (rule.syntax() instanceof Syntax.Exact exact) {
+      return exact;
+    }
+    long others = conditionsBesidesPrefix(rule.filter());
+    boolean hasPrefix = !rule.filter().prefix().isEmpty() || others == 0;
+    int depth = others + (hasPrefix ? 1 : 0) > 1 ? 2 : 1;
+    return new Syntax.Exact(
+        rule.syntax() instanceof Syntax.BarePrefix ? 0 : depth,
+        hasPrefix,
+        List.copyOf(rule.filter().tags().keySet()),
+        rule.current().removesMarkers());
+  }
+
+  private static void writeFilter(Filter filter, Syntax.Exact syntax, XmlWriter xml) {
+    Optional<String> prefix = Optional.of(filter.prefix()).filter(any -> syntax.hasPrefix());
+    List<String> levels = List.of("Filter", "And").subList(0, syntax.depth());
     levels.forEach(xml::start);
     xml.add("Prefix", prefix).add(LARGER, filter.largerThan()).add(SMALLER, filter.smallerThan());
-    filter
-        .tags()
-        .forEach((key, value) -> xml.start("Tag").add("Key", key).add("Value", value).end());
+    for (String key : syntax.tagOrder()) {
+      xml.start("Tag").add("Key", key).add("Value", filter.tags().get(key)).end();
+    }
     levels.forEach(any -> xml.end());
   }
 

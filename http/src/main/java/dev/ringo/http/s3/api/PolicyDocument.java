@@ -42,10 +42,10 @@ public record PolicyDocument(String bucket) {
   public List<PublicGrant> parse(byte[] body) {
     JsonNode policy =
         only(StrictJson.parse(body, S3Error.MALFORMED_POLICY), "Version", "Id", "Statement");
-    return oneOrMany(policy.path("Statement")).map(this::grantIn).toList();
+    return oneOrMany(policy.path("Statement")).map(it -> grantIn(it, policy)).toList();
   }
 
-  private PublicGrant grantIn(JsonNode statement) {
+  private PublicGrant grantIn(JsonNode statement, JsonNode policy) {
     only(statement, "Sid", "Effect", "Principal", "Action", "Resource", "Condition");
     require(statement.path("Effect").asText().equals("Allow"), "Effect must be Allow.");
     JsonNode principal = statement.path("Principal");
@@ -55,7 +55,10 @@ public record PolicyDocument(String bucket) {
         "Principal must be *.");
     List<String> resources = texts(statement.path("Resource"));
     return new PublicGrant(
-        Optional.ofNullable(statement.path("Sid").textValue()),
+        new PublicGrant.Syntax.Exact(
+            Optional.ofNullable(statement.path("Sid").textValue()),
+            Optional.ofNullable(policy.path("Id").textValue()),
+            !principal.isObject()),
         texts(statement.path("Action")).stream().map(PolicyDocument::actionNamed).toList(),
         resources.contains(arn()),
         resources.stream().filter(it -> !it.equals(arn())).map(this::keysIn).toList(),
@@ -137,8 +140,15 @@ public record PolicyDocument(String bucket) {
     ArrayNode statements = policy.putArray("Statement");
     for (PublicGrant grant : grants) {
       ObjectNode statement = statements.addObject();
-      grant.id().ifPresent(id -> statement.put("Sid", id));
-      statement.put("Effect", "Allow").putObject("Principal").putArray("AWS").add("*");
+      PublicGrant.Syntax.Exact syntax = grant.syntax().exact();
+      syntax.policyId().ifPresent(id -> policy.put("Id", id));
+      syntax.id().ifPresent(id -> statement.put("Sid", id));
+      statement.put("Effect", "Allow");
+      if (syntax.isBarePrincipal()) {
+        statement.put("Principal", "*");
+      } else {
+        statement.putObject("Principal").putArray("AWS").add("*");
+      }
       grant.actions().stream().map(ACTIONS::get).forEach(statement.putArray("Action")::add);
       Stream.concat(
               Stream.of(arn()).filter(any -> grant.coversBucket()),

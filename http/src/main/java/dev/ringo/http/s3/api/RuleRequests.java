@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.bucket.Buckets;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
@@ -19,6 +20,10 @@ import java.util.function.Function;
 /** Reads and replaces a bucket's CORS rules, lifecycle rules and policy. */
 record RuleRequests(Buckets buckets) {
 
+  /** S3's default. It means nothing without transitions, but OpenTofu waits to read it back. */
+  private static final RawHeader TRANSITION_MINIMUM =
+      RawHeader.create("x-amz-transition-default-minimum-object-size", "all_storage_classes_128K");
+
   CompletionStage<HttpResponse> getCors(S3Request request, Bucket bucket) {
     return completedFuture(
         S3Replies.xml(
@@ -33,13 +38,20 @@ record RuleRequests(Buckets buckets) {
   CompletionStage<HttpResponse> getLifecycle(S3Request request, Bucket bucket) {
     return completedFuture(
         S3Replies.xml(
-            LifecycleDocument.write(
-                require(bucket.rules().lifecycle(), S3Error.NO_SUCH_LIFECYCLE_CONFIGURATION))));
+                LifecycleDocument.write(
+                    require(bucket.rules().lifecycle(), S3Error.NO_SUCH_LIFECYCLE_CONFIGURATION)))
+            .addHeader(TRANSITION_MINIMUM));
   }
 
   CompletionStage<HttpResponse> putLifecycle(S3Request request, Bucket bucket) {
+    if (!request.header(TRANSITION_MINIMUM.name()).stream()
+        .allMatch(TRANSITION_MINIMUM.value()::equals)) {
+      throw Arguments.invalid(
+          "There is only one storage class. Remove the minimum object size of transitions.");
+    }
     return put(
-        request, bucket, body -> new PolicyChange.SetLifecycle(LifecycleDocument.parse(body)));
+            request, bucket, body -> new PolicyChange.SetLifecycle(LifecycleDocument.parse(body)))
+        .thenApply(reply -> reply.addHeader(TRANSITION_MINIMUM));
   }
 
   CompletionStage<HttpResponse> getPolicy(S3Request request, Bucket bucket) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A document of rules is refused, or survives being written, parsed and backed up. */
 final class RuleDocumentsTest {
@@ -70,6 +71,59 @@ final class RuleDocumentsTest {
         LifecycleDocument::parse,
         rules -> LifecycleDocument.write(rules).toBytes(),
         PolicyChange.SetLifecycle::new);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<Prefix>p</Prefix>",
+        "<Filter></Filter>",
+        "<Filter><Prefix></Prefix></Filter>",
+        "<Filter><And><Prefix>p</Prefix></And></Filter>",
+        "<Filter><And><Prefix></Prefix><Tag><Key>z</Key><Value>1</Value></Tag><Tag><Key>a</Key><Value>2</Value></Tag></And></Filter>",
+        "<Prefix>p</Prefix><Expiration><ExpiredObjectDeleteMarker>false</ExpiredObjectDeleteMarker></Expiration>"
+      })
+  void aLifecycleRuleIsReadBackAsItWasWritten(String elements) {
+    String rule =
+        "<Rule><ID>a</ID><Status>Enabled</Status>"
+            + elements
+            + "<NoncurrentVersionExpiration><NoncurrentDays>2</NoncurrentDays></NoncurrentVersionExpiration></Rule>";
+    byte[] document =
+        ("<LifecycleConfiguration>" + rule + "</LifecycleConfiguration>").getBytes(UTF_8);
+    assertThat(LifecycleDocument.write(LifecycleDocument.parse(document)).toBytes())
+        .asString(UTF_8)
+        .contains(rule);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DgEAAAABAAAAYQEBAAAAcAAAAAAAAAAHAAAAAAAAAAAAAAAAAAAAAAA,<Filter><Prefix>p</Prefix></Filter>",
+    "DgEAAAABAAAAYQEBAAAAcAAAAAAAAAEHAAAAAAAAAAAAAAAAAAAAAAA,<Prefix>p</Prefix>"
+  })
+  void theLifecycleRulesOfTheFirstReleaseKeepTheirForm(String stored, String filter) {
+    var change = (PolicyChange.SetLifecycle) BucketRules.parse(stored).orElseThrow();
+    assertThat(LifecycleDocument.write(change.rules()).toBytes())
+        .asString(UTF_8)
+        .contains("</Status>" + filter + "<Expiration><Days>7</Days></Expiration></Rule>");
+  }
+
+  @Test
+  void aPolicyKeepsItsIdAndTheFormsOfItsPrincipals() {
+    byte[] named = ("{\"Id\":\"mine\"," + POLICY.substring(1)).getBytes(UTF_8);
+    assertThat(POLICIES.write(POLICIES.parse(named)))
+        .asString(UTF_8)
+        .contains("\"Id\":\"mine\"", "\"Principal\":\"*\"", "\"Principal\":{\"AWS\":");
+  }
+
+  @Test
+  void thePoliciesOfTheFirstReleaseAreRead() {
+    var change =
+        (PolicyChange.SetGrants)
+            BucketRules.parse("DwIAAAAAAQAAAAAAAQAAAAEAAABwAAAAAAEBAAAAcwEAAAAAAAEAAAABAAAAcQAAAAA")
+                .orElseThrow();
+    assertThat(POLICIES.write(change.rules()))
+        .asString(UTF_8)
+        .containsSubsequence(":::b/p", "\"Sid\":\"s\"", ":::b/q");
   }
 
   @Test
