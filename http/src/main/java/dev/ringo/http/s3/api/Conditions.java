@@ -1,14 +1,13 @@
 package dev.ringo.http.s3.api;
 
 import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.s3.exchange.HeaderDates;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.WriteOptions;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -99,9 +98,7 @@ final class Conditions {
 
   private static Optional<Boolean> isUnmodified(Optional<String> since, ObjectVersion version) {
     try {
-      return since
-          .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
-          .map(time -> !version.lastModified().isAfter(time));
+      return since.map(HeaderDates::parse).map(time -> !version.lastModified().isAfter(time));
     } catch (DateTimeParseException e) {
       throw Arguments.invalid("A date must have the form Thu, 01 Jan 2026 12:00:00 GMT.");
     }

@@ -118,8 +118,8 @@ record FormPolicy(Map<String, String> fields) implements Signature {
             .fieldNames()
             .forEachRemaining(name -> unchecked.remove(check("eq", name, condition.get(name))));
       } else if (condition.size() == 3 && operator.equals("content-length-range")) {
-        long min = Math.max(lengths.min(), length(condition.get(1)));
-        long max = Math.min(lengths.max(), length(condition.get(2)));
+        long min = Math.max(lengths.min(), (long) Math.ceil(length(condition.get(1))));
+        long max = Math.min(lengths.max(), (long) Math.floor(length(condition.get(2))));
         lengths = new Lengths(min, max);
       } else if (condition.size() == 3 && condition.path(1).asText().startsWith("$")) {
         unchecked.remove(check(operator, condition.get(1).asText().substring(1), condition.get(2)));
@@ -160,11 +160,13 @@ record FormPolicy(Map<String, String> fields) implements Signature {
     return name;
   }
 
-  private static long length(JsonNode bound) {
-    if (!bound.asText().matches("[0-9]{1,18}")) {
-      throw invalid("needs two non-negative integers in content-length-range");
+  /** Takes any JSON number, such as 1e7 or 104857.6, also in quotes. Exact up to 8 PiB. */
+  private static double length(JsonNode bound) {
+    double length = bound.isNumber() || bound.isTextual() ? bound.asDouble(-1) : -1;
+    if (length < 0 || Double.isNaN(length)) {
+      throw invalid("needs two non-negative numbers in content-length-range");
     }
-    return Long.parseLong(bound.asText());
+    return length;
   }
 
   private static S3Exception invalid(String problem) {

@@ -2,11 +2,11 @@ package dev.ringo.http.s3.signing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ringo.http.s3.exchange.HeaderDates;
 import dev.ringo.http.s3.exchange.S3Error;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.List;
@@ -85,8 +85,7 @@ record SignatureV2(
 
   private Instant date() {
     try {
-      return DateTimeFormatter.RFC_1123_DATE_TIME.parse(
-          head.header("x-amz-date").or(() -> head.header("date")).orElse(""), Instant::from);
+      return HeaderDates.parse(head.header("x-amz-date").or(() -> head.header("date")).orElse(""));
     } catch (DateTimeParseException e) {
       throw S3Error.ACCESS_DENIED.exception("A signed request needs a valid X-Amz-Date or Date.");
     }

@@ -1,20 +1,17 @@
 package dev.ringo.http.s3.signing;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.s3.exchange.HeaderDates;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.time.format.ResolverStyle;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,10 +35,6 @@ public final class SignatureV4 implements Signature {
   public static final Duration MAX_VALIDITY = Duration.ofDays(7);
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
   private static final String SCOPE_END = "/s3/aws4_request";
-  private static final DateTimeFormatter TIMESTAMP =
-      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
-          .withResolverStyle(ResolverStyle.STRICT)
-          .withZone(ZoneOffset.UTC);
 
   private final RequestHead head;
   private final boolean isPresigned;
@@ -70,7 +63,7 @@ public final class SignatureV4 implements Signature {
     time =
         parseTime(
             isPresigned ? Optional.of(required(fields, "X-Amz-Date")) : head.header("x-amz-date"));
-    timestamp = TIMESTAMP.format(time);
+    timestamp = HeaderDates.TIMESTAMP.format(time);
     String credential = required(fields, "X-Amz-Credential");
     int region = credential.lastIndexOf('/', credential.length() - SCOPE_END.length() - 1);
     int day = credential.lastIndexOf('/', region - 1);
@@ -120,7 +113,7 @@ public final class SignatureV4 implements Signature {
       String keyId,
       String secret,
       Duration validity) {
-    String timestamp = TIMESTAMP.format(Instant.now());
+    String timestamp = HeaderDates.TIMESTAMP.format(Instant.now());
     String scope = timestamp.substring(0, timestamp.indexOf('T')) + "/us-east-1" + SCOPE_END;
     Map<String, String> query = new TreeMap<>(parameters);
     query.putAll(
@@ -166,9 +159,8 @@ public final class SignatureV4 implements Signature {
   private Instant parseTime(Optional<String> amzDate) {
     try {
       return amzDate.isPresent()
-          ? TIMESTAMP.parse(amzDate.get(), Instant::from)
-          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(
-              head.header("date").orElse(""), Instant::from);
+          ? HeaderDates.TIMESTAMP.parse(amzDate.get(), Instant::from)
+          : HeaderDates.parse(head.header("date").orElse(""));
     } catch (DateTimeParseException e) {
       throw S3Error.ACCESS_DENIED.exception("A signed request needs a valid X-Amz-Date or Date.");
     }
