@@ -187,6 +187,7 @@ paths:
         - $ref: '#/components/parameters/nrepl'
         - $ref: '#/components/parameters/keycache'
         - $ref: '#/components/parameters/noindex'
+        - $ref: '#/components/parameters/unversioned'
         - $ref: '#/components/parameters/keep'
         - $ref: '#/components/parameters/keepSize'
         - $ref: '#/components/parameters/quota'
@@ -1434,6 +1435,13 @@ components:
       in: query
       name: noindex
       description: A flag. The domain has no key index and can only be scanned
+      allowEmptyValue: true
+      schema:
+        type: string
+    unversioned:
+      in: query
+      name: unversioned
+      description: A flag. The domain is a bucket without versioning, as CreateBucket of the S3 API makes it
       allowEmptyValue: true
       schema:
         type: string

@@ -43,6 +43,7 @@ import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -301,6 +302,41 @@ final class ObjectStoreTest {
     assertThat(all(domain().values("key"))).containsExactly("abc", "2", "3");
     delete("key", Optional.of(first));
     assertThat(await(domain().getOne("key"))).isEqualTo(new ValueResult.Found<>("2"));
+  }
+
+  @Test
+  void theCommandLineCreatesAnUnversionedBucket() {
+    ringo("create", "ordinary", "--unversioned", "--replicas", 2);
+    use("ordinary");
+    put("key", "old");
+    put("key", "new");
+
+    assertThat(bucket.versioning()).isEqualTo(Versioning.OFF);
+    assertThat(all(domain().values("key"))).containsExactly("new");
+  }
+
+  @Test
+  void theReaderCanReturnOnlyCurrentObjects(@TempDir Path target) throws IOException {
+    put("replaced", "null");
+    fillChunk();
+    enableVersioning();
+    put("single", "only");
+    put("replaced", "old");
+    putNative("replaced", "new");
+    put("hidden", "behind a marker");
+    delete("hidden", CURRENT);
+    put("reverted", "first");
+    delete("reverted", Optional.of(put("reverted", "second")));
+    put("undeleted", "back");
+    delete("undeleted", delete("undeleted", CURRENT).version());
+    await(store(0).setTags(bucket, "undeleted", CURRENT, Map.of("a", "b")));
+    ringo("backup", target);
+
+    DomainReader reader = DomainReader.open(name.toString(), target);
+    assertThat(reader.entries()).hasSize(7);
+    assertThat(reader.current().entries().map(it -> new String(it.value(), UTF_8)))
+        .containsExactly("only", "new", "first", "back");
+    assertThat(reader.between(Instant.MIN, Instant.EPOCH).current().entries()).isEmpty();
   }
 
   @Test

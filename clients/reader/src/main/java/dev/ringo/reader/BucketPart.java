@@ -46,7 +46,7 @@ record BucketPart(List<Part> all, int index, long[] dead, long end, long live) i
   private static final int MAX_RECENT = 64;
 
   static List<Part> of(List<Part> stored) {
-    return DeadVersions.omitFrom(stored);
+    return DeadVersions.omitFrom(stored, false);
   }
 
   Part stored() {

@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,20 +44,24 @@ final class DeadVersions {
   private final List<Part> parts;
   private final List<Extent> extents = new ArrayList<>();
   private final int slots;
+  private final boolean omitsNoncurrent;
 
   /** The hash slots in which a removing or replacing entry follows another entry. */
   private final BitSet candidates = new BitSet();
 
   private long removals;
 
-  private DeadVersions(List<Part> parts) {
+  private DeadVersions(List<Part> parts, boolean omitsNoncurrent) {
+    this.omitsNoncurrent = omitsNoncurrent;
     this.parts = new ArrayList<>(parts);
     this.slots = (int) Math.min(MAX_SLOTS, SLOTS_PER_PART * parts.size());
   }
 
-  /** Returns a snapshot of a bucket without its dead versions. */
-  static List<Part> omitFrom(List<Part> stored) {
-    DeadVersions search = new DeadVersions(stored);
+  /**
+   * Returns a snapshot of a bucket without its dead versions, and optionally its noncurrent ones.
+   */
+  static List<Part> omitFrom(List<Part> stored, boolean omitsNoncurrent) {
+    DeadVersions search = new DeadVersions(stored, omitsNoncurrent);
     search.findCandidates();
     List<Part> parts = List.copyOf(search.parts);
     List<LongStream.Builder> dead = parts.stream().map(any -> LongStream.builder()).toList();
@@ -118,8 +124,9 @@ final class DeadVersions {
     return new Extent(end, versions);
   }
 
-  private static boolean mayRemove(ObjectEntry entry) {
-    return entry.attributes().isNullVersion()
+  private boolean mayRemove(ObjectEntry entry) {
+    return (omitsNoncurrent && entry.kind().isVersion())
+        || entry.attributes().isNullVersion()
         || entry.kind() == EntryKind.REMOVAL
         || entry.kind() == EntryKind.DELETION;
   }
@@ -135,13 +142,28 @@ final class DeadVersions {
                 .add(new Located(part, fingerprint(entry), BucketPart.describe(entry)));
           }
         });
-    return byKey.values().stream().flatMap(DeadVersions::deadAmong);
+    return byKey.values().stream()
+        .flatMap(omitsNoncurrent ? DeadVersions::noncurrentAmong : DeadVersions::deadAmong);
   }
 
   private static Stream<Located> deadAmong(List<Located> ofKey) {
     ObjectHistory history = ObjectHistory.of(ofKey.stream().map(Located::entry).toList());
     return ofKey.stream()
         .filter(it -> it.entry().kind().hasContent() && !history.isLive(it.entry()));
+  }
+
+  private static Stream<Located> noncurrentAmong(List<Located> ofKey) {
+    Optional<EntryId> current =
+        ObjectHistory.of(ofKey.stream().map(Located::entry).toList()).versions().stream()
+            .findFirst()
+            .map(version -> version.entry().origin());
+    List<Located> versions = ofKey.stream().filter(it -> it.entry().kind().hasContent()).toList();
+    // A restore can repeat an entry.
+    Optional<Located> kept =
+        versions.stream()
+            .filter(it -> current.equals(Optional.of(it.entry().origin())))
+            .reduce((earlier, later) -> later);
+    return versions.stream().filter(it -> !kept.equals(Optional.of(it)));
   }
 
   private int slotOf(Entry entry) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -22,10 +23,20 @@ import java.util.stream.Stream;
  */
 public final class DomainReader {
 
+  /** The whole domain, whatever the time range. */
+  private final List<Part> all;
+
+  private final UnaryOperator<List<Part>> timeFilter;
   private final List<Part> parts;
 
-  private DomainReader(List<Part> parts) {
-    this.parts = List.copyOf(parts);
+  private DomainReader(List<Part> all) {
+    this(all, UnaryOperator.identity());
+  }
+
+  private DomainReader(List<Part> all, UnaryOperator<List<Part>> timeFilter) {
+    this.all = List.copyOf(all);
+    this.timeFilter = timeFilter;
+    this.parts = timeFilter.apply(this.all);
   }
 
   /**
@@ -67,15 +78,31 @@ public final class DomainReader {
   public DomainReader between(Instant since, Instant until) {
     TimeSpan span = new TimeSpan(secondFrom(since), secondFrom(until));
     return new DomainReader(
-        parts.stream()
-            .filter(part -> mayHave(part, span))
-            .<Part>map(part -> new TimedPart(part, span.since(), span.until()))
-            .toList());
+        all,
+        whole ->
+            timeFilter.apply(whole).stream()
+                .filter(part -> mayHave(part, span))
+                .<Part>map(part -> new TimedPart(part, span.since(), span.until()))
+                .toList());
+  }
+
+  /**
+   * Returns a reader of only the current objects, as S3 lists them: each key's newest version,
+   * unless that is a delete marker. A time range selects among these, whichever is applied first.
+   *
+   * <p>This reads all entries, and again for every 100,000 noncurrent versions.
+   */
+  public DomainReader current() {
+    return new DomainReader(
+        DeadVersions.omitFrom(all.stream().map(DomainReader::stored).toList(), true), timeFilter);
+  }
+
+  private static Part stored(Part part) {
+    return part instanceof BucketPart bucket ? bucket.stored() : part;
   }
 
   private static boolean mayHave(Part part, TimeSpan span) {
-    Part stored = part instanceof BucketPart bucket ? bucket.stored() : part;
-    return !(stored instanceof ChunkPart chunk) || chunk.mayHave(span);
+    return !(stored(part) instanceof ChunkPart chunk) || chunk.mayHave(span);
   }
 
   /** Returns the first whole second that is not before a time. */

@@ -91,6 +91,10 @@ final class DomainScan
 
   @Override
   public MicroBatchStream toMicroBatchStream(String checkpoint) {
+    if (isCurrentOnly()) {
+      throw new IllegalArgumentException(
+          "a stream cannot take back replaced objects: remove the option current, or use spark.read");
+    }
     Position first = Position.parse(given.getOrDefault("from", "0:1"));
     return new DomainStream(
         Gateways.of(given),
@@ -103,7 +107,8 @@ final class DomainScan
   public InputPartition[] planInputPartitions() {
     ReadOptions options = ReadOptions.of(given);
     try {
-      DomainReader reader = DomainReader.open(options.domain(), options.directories());
+      DomainReader all = DomainReader.open(options.domain(), options.directories());
+      DomainReader reader = isCurrentOnly() ? all.current() : all;
       DomainReader wanted =
           times.equals(TimeRange.ALWAYS) ? reader : reader.between(times.since(), times.until());
       return wanted.parts().stream().map(PartOfDomain::new).toArray(InputPartition[]::new);
@@ -115,5 +120,9 @@ final class DomainScan
   @Override
   public PartitionReaderFactory createReaderFactory() {
     return new RowReaders(columns.fieldNames(), ReadOptions.of(given).ignoresMissing());
+  }
+
+  private boolean isCurrentOnly() {
+    return given.getBoolean("current", false);
   }
 }

@@ -116,6 +116,24 @@ final class RingoSourceIT {
   }
 
   @Test
+  void theOptionCurrentLeavesTheNewestValueOfEachKey() {
+    Dataset<Row> current =
+        spark
+            .read()
+            .format("ringo")
+            .option("domain", "events")
+            .option("current", true)
+            .load(data.toString());
+
+    Row found =
+        current
+            .selectExpr("count(*)", "min(bigint(get_json_object(string(value), '$.n')))")
+            .first();
+    assertThat(found.getLong(0)).isEqualTo(100);
+    assertThat(found.getLong(1)).isEqualTo(ENTRIES - 100);
+  }
+
+  @Test
   void wrongOptionsAreExplained() {
     assertThatThrownBy(() -> spark.read().format("ringo").load(data.toString()))
         .hasMessageContaining("the option domain is missing");

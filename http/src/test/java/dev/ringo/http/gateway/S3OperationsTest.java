@@ -153,6 +153,15 @@ final class S3OperationsTest {
   }
 
   @Test
+  void anUnversionedBucketNeedsAnIndexAndAValidName() {
+    for (String target : List.of("Upper?create", "unindexed?create&noindex")) {
+      assertThat(node.send("POST", "/mon/data/" + target + "&unversioned", "", BEARER).text())
+          .contains("An unversioned bucket needs");
+    }
+    assertError("NoSuchBucket", get("/unindexed"));
+  }
+
+  @Test
   void aBucketIsCreatedWithItsTags() {
     String tagged =
         TAGGING.replace("Tagging", "CreateBucketConfiguration").replace("TagSet", "Tags");

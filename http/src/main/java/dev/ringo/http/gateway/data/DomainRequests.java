@@ -38,9 +38,12 @@ import dev.ringo.model.Scan;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.Version;
+import dev.ringo.objects.Bucket;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,13 +179,24 @@ public final class DomainRequests {
     if (!parameters.flag("create")) {
       return Operation.reply(Replies.CREATE_FLAG_MISSING);
     }
+    List<PolicyChange> policy =
+        new ArrayList<>(
+            RetentionRequests.changes(
+                parameters, "create", "replicas", "nrepl", "keycache", "noindex", "unversioned"));
+    if (parameters.flag("unversioned")) {
+      if (parameters.flag("noindex") || !Bucket.isName(domain.toString())) {
+        parameters.refuse(
+            ErrorCode.BAD_PARAMETER,
+            "An unversioned bucket needs an index, and a lower-case DNS name of 3 to 63 characters.");
+      }
+      policy.addAll(Bucket.creation(context.member().clock().now()));
+    }
     CreateOptions options =
         new CreateOptions(
             parameters.replicas(),
             parameters.flag("keycache"),
             parameters.flag("noindex"),
-            RetentionRequests.changes(
-                parameters, "create", "replicas", "nrepl", "keycache", "noindex"),
+            policy,
             call.timeout(Timeouts::create));
     return () -> client.create(domain, options).thenApply(DomainRequests::created);
   }

@@ -42,6 +42,7 @@ public final class DomainCommands {
       footer = {
         "  ringo create archive                the default number of replicas",
         "  ringo create archive --replicas 5   five replicas",
+        "  ringo create photos --unversioned   a bucket, as S3 tools create it",
         "  ringo create archive --keep 90d     values expire after 90 days"
       })
   static void create(
@@ -57,6 +58,10 @@ public final class DomainCommands {
               names = "--noindex",
               description = "Omits the index of keys: 'get' finds nothing, 'cat' prints all.")
           boolean noindex,
+      @Option(
+              names = "--unversioned",
+              description = "Makes an ordinary S3 bucket, in which an S3 put replaces the object.")
+          boolean unversioned,
       @Mixin RetentionCommands.RetentionOptions retention,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
@@ -67,6 +72,7 @@ public final class DomainCommands {
                 + (replicas == null ? "" : "&replicas=" + replicas)
                 + (keycache ? "&keycache" : "")
                 + (noindex ? "&noindex" : "")
+                + (unversioned ? "&unversioned" : "")
                 + retention.query());
     List<String> created = Reply.ok(request.text());
     String replicaHeader = request.header("Ringo-Replicas");
