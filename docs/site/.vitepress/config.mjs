@@ -136,6 +136,7 @@ export default defineConfig({
         'docs/run/backup',
         'docs/run/erase',
         'docs/run/keep',
+        'docs/run/encrypt-disks',
         'docs/run/prove',
         'docs/run/certificates',
         'docs/run/nginx',

@@ -90,7 +90,8 @@ final class RequestHandler {
     this.monitoring =
         new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
 
-    S3Handler api = new MinorityGate(context, settings.allowsStaleReads());
+    S3Handler api =
+        new MinorityGate(context, settings.allowsStaleReads(), settings.hasEncryptedDisks());
     AccessKeys keys = new AccessKeys(access);
     boolean isTls = Certificates.of(system.settings().config()).isPresent();
     this.bridge = new S3Bridge(uploads, api, keys, settings.port(), isTls);

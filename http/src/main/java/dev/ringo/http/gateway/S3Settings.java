@@ -12,12 +12,14 @@ import java.util.Optional;
  * @param port empty if the API is off
  * @param hosts the lower-case names whose subdomains are buckets
  * @param allowsStaleReads whether a node in a minority serves current versions and listings
+ * @param hasEncryptedDisks whether the operator says so of all nodes
  */
 public record S3Settings(
     Optional<Integer> port,
     List<String> hosts,
     boolean allowsStaleReads,
-    boolean allowsSignatureV2) {
+    boolean allowsSignatureV2,
+    boolean hasEncryptedDisks) {
 
   static S3Settings of(Config config) {
     Config s3 = config.getConfig("ringo.http.s3");
@@ -34,6 +36,7 @@ public record S3Settings(
         port,
         s3.getStringList("hosts").stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
         s3.getBoolean("stale-reads"),
-        s3.getBoolean("signature-v2"));
+        s3.getBoolean("signature-v2"),
+        s3.getBoolean("encrypted-disks"));
   }
 }

@@ -211,6 +211,8 @@ final class S3OperationsTest {
       assertError("NotImplemented", send(ADMIN, "PUT", "/plain" + target, "new"));
       assertError("NotImplemented", send(ADMIN, "DELETE", "/plain" + target, ""));
     }
+    assertError("NotImplemented", get("/plain?encryption"));
+    assertThat(get("/plain/kept").header("x-amz-server-side-encryption")).isEmpty();
     put("/plain/kept?acl", "", "x-amz-acl: private");
     assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
   }

@@ -59,6 +59,7 @@ final class S3WebTest {
             include "ringo-disk.conf"
             ringo.journal.directory = "%s"
             ringo.compaction.delay-when-full = 500 ms
+            ringo.http.s3.encrypted-disks = on
             ringo.value { max = 5 MiB, lifecycle-day = 1 s }
             ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
             """
@@ -98,6 +99,36 @@ final class S3WebTest {
             "%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n%s\r\n"
                 .formatted(method, target, body.length(), more),
             body));
+  }
+
+  @Test
+  void encryptedDisksStandForAes256AndNothingElse() {
+    String header = "x-amz-server-side-encryption";
+    String aes = header + ": AES256";
+    String rule =
+        "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm>"
+            + "</ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>";
+    admin("PUT", "/vault", "");
+    assertThat(
+            List.of(
+                admin("PUT", "/vault/k", "v", aes),
+                admin("PUT", "/vault/copy", "", aes, "x-amz-copy-source: vault/k"),
+                admin("POST", "/vault/parts?uploads", "", aes),
+                admin("HEAD", "/vault/k", "")))
+        .allSatisfy(reply -> assertThat(reply.header(header)).contains("AES256"));
+    admin("PUT", "/vault?encryption", rule);
+    admin("DELETE", "/vault?encryption", "");
+    assertThat(admin("GET", "/vault?encryption", "").text()).contains(">AES256<");
+
+    assertThat(
+            List.of(
+                ADMIN.sign(Mode.HASHED, "PUT", "/vault/k", "new", header + ": aws:kms"),
+                ADMIN.sign(
+                    Mode.HASHED, "PUT", "/vault/k", "new", header + "-customer-algorithm: AES256"),
+                ADMIN.sign(
+                    Mode.HASHED, "PUT", "/vault?encryption", rule.replace("AES256", "aws:kms"))))
+        .allSatisfy(request -> assertThat(send(request).status()).isEqualTo(501));
+    assertThat(admin("GET", "/vault/k", "").text()).isEqualTo("v");
   }
 
   private static JsonNode token(String name, String query, String... headers) throws IOException {

@@ -28,6 +28,7 @@ public final class MinorityGate implements S3Handler {
   private final RingoClient client;
   private final boolean allowsStaleReads;
   private final GatewayContext context;
+  private final DiskEncryption encryption;
 
   /**
    * By whether they read only local replicas. Created on first use, as many gateways never serve
@@ -35,10 +36,11 @@ public final class MinorityGate implements S3Handler {
    */
   private final Map<Boolean, S3Api> apis = new ConcurrentHashMap<>();
 
-  public MinorityGate(GatewayContext context, boolean allowsStaleReads) {
+  public MinorityGate(GatewayContext context, boolean allowsStaleReads, boolean hasEncryptedDisks) {
     this.client = context.client();
     this.allowsStaleReads = allowsStaleReads;
     this.context = context;
+    this.encryption = new DiskEncryption(hasEncryptedDisks);
   }
 
   private S3Api api(boolean isLocal) {
@@ -47,6 +49,7 @@ public final class MinorityGate implements S3Handler {
         any ->
             new S3Api(
                 context,
+                encryption,
                 timeout ->
                     isLocal
                         ? GetOptions.within(timeout).allowingPartial()

@@ -72,7 +72,7 @@ record RequestShape(String method, Target target, Set<String> subresources, Set<
           "x-amz-grant-",
           "x-amz-if-",
           "x-amz-rename-",
-          "x-amz-server-side-encryption",
+          "x-amz-server-side-encryption-",
           "x-amz-write-offset-bytes");
 
   enum Target {

@@ -38,11 +38,12 @@ public final class S3Api implements S3Handler {
   private final ObjectDeletes deletes;
   private final TagRequests tags;
   private final LockRequests locks;
+  private final DiskEncryption encryption;
   private final AclRequests acls;
   private final RuleRequests rules;
 
   /** Creates the API with the options of its reads, given their timeout. */
-  S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
+  S3Api(GatewayContext context, DiskEncryption encryption, Function<Duration, GetOptions> options) {
     ObjectStore writer = context.objects().with(options.apply(context.timeouts().put()));
     this.context = context;
     this.store = context.objects().with(options.apply(context.timeouts().get()));
@@ -57,6 +58,7 @@ public final class S3Api implements S3Handler {
     this.uploads = new UploadListings(store, context.budgets().replies());
     this.deletes = new ObjectDeletes(writer, context.materializer());
     this.locks = new LockRequests(writer);
+    this.encryption = encryption;
     this.tags = new TagRequests(writer);
     this.acls = new AclRequests(store);
     this.rules = new RuleRequests(writer.buckets());
@@ -65,6 +67,7 @@ public final class S3Api implements S3Handler {
   @Override
   public S3Operation route(S3Request request) {
     S3Route route = S3Route.of(request);
+    encryption.check(request);
     Arguments.checkKey(request.key());
     return new S3Operation(
         route.operation(),
@@ -73,6 +76,7 @@ public final class S3Api implements S3Handler {
         authorized ->
             completedFuture(authorized)
                 .thenCompose(handlerOf(route))
+                .thenApply(reply -> encryption.confirm(request, reply))
                 .exceptionallyCompose(S3Failures::rethrow));
   }
 
@@ -111,6 +115,9 @@ public final class S3Api implements S3Handler {
       case GET_BUCKET_CORS -> inBucket(rules::getCors);
       case PUT_BUCKET_CORS -> inBucket(rules::putCors);
       case DELETE_BUCKET_CORS -> inBucket(rules.applying(new PolicyChange.SetCors(List.of())));
+      case GET_BUCKET_ENCRYPTION -> inBucket(encryption::get);
+      case PUT_BUCKET_ENCRYPTION -> inBucket(encryption::put);
+      case DELETE_BUCKET_ENCRYPTION -> inBucket(encryption::delete);
       case GET_BUCKET_LIFECYCLE -> inBucket(rules::getLifecycle);
       case PUT_BUCKET_LIFECYCLE -> inBucket(rules::putLifecycle);
       case DELETE_BUCKET_LIFECYCLE ->

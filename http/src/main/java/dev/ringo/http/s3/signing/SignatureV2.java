@@ -37,7 +37,7 @@ record SignatureV2(
   private static final Pattern SIGNED =
       Pattern.compile(
           "acl|attributes|cors|delete|events|legal-hold|lifecycle|location|logging|notification|object-lock|partNumber"
-              + "|policy|requestPayment|response-.*|retention|tagging|uploadId|uploads|versionId|versioning|versions|website");
+              + "|encryption|policy|requestPayment|response-.*|retention|tagging|uploadId|uploads|versionId|versioning|versions|website");
 
   static SignatureV2 of(RequestHead head, List<String> endpoints) {
     String resource =
