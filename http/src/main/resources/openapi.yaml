@@ -667,7 +667,7 @@ paths:
         `count_changes` lists `domain`, `replicas` and `chunks_left`. `metadata` has the `offset` of the metadata log,
         and either `leader`, `voters` and `voters_up`, or the `problem`. Its `copies` list `node`, `role` (`leader`,
         `voter` or `observer`) and, for a reachable node, `lag` in entries. `slow_stores` names the nodes whose disks are
-        much slower than those of their peers.
+        much slower than those of their peers. `s3_port` is this node's configured S3 port, unless that is off.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:

@@ -64,7 +64,11 @@ public final class Monitoring {
     this.tls = Certificates.of(config);
     this.lastBackup = new LastBackup(client);
     boolean isOpen = certificates.isEmpty() || !hasTokens;
-    this.status = new Status(client, config.getBoolean("ringo.tls.insecure") && isOpen);
+    Optional<Integer> s3Port =
+        Optional.of("ringo.http.s3.port")
+            .filter(key -> !config.getString(key).isEmpty())
+            .map(config::getInt);
+    this.status = new Status(client, config.getBoolean("ringo.tls.insecure") && isOpen, s3Port);
   }
 
   public Operation of(Call call) {

@@ -41,8 +41,9 @@ import java.util.stream.Stream;
  * The replies with the state of the cluster and its nodes.
  *
  * @param isInsecure whether this node listens for other machines without encryption
+ * @param s3Port this node's configured S3 port; empty if it is off
  */
-public record Status(RingoClient client, boolean isInsecure) {
+public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s3Port) {
 
   private static final String UNITS = "KMGTPE";
 
@@ -242,6 +243,7 @@ public record Status(RingoClient client, boolean isInsecure) {
         isInsecure,
         losses(health, caller),
         readable(client.publicBuckets(), caller),
+        s3Port,
         health.since().map(Status::seconds),
         health.advice());
   }

@@ -33,6 +33,7 @@ public record HealthReply(
     @JsonInclude(NON_DEFAULT) boolean insecure,
     @JsonUnwrapped Losses losses,
     @JsonInclude(NON_EMPTY) List<String> publicBuckets,
+    Optional<Integer> s3Port,
     Optional<String> since,
     Optional<Advice> advice) {
 
