@@ -46,10 +46,13 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await page.getByText(/^8 objects/).waitFor();
   assert.ok(buffer.equals(await s3('GET', 'talk.mp4')));
   await page.getByRole('button', { name: 'Close' }).click();
+  for (const key of ['budget.xlsx', 'notes.txt.bak']) await page.getByLabel(`Select ${key}`).check();
   await isAccessible(page, 'a bucket');
-  await image(page, 'console-bucket', { clip: { x: 0, y: 0, width: 1180, height: 520 } });
+  await image(page, 'console-bucket', { clip: { x: 0, y: 0, width: 1180, height: 600 } });
+  await page.getByRole('button', { name: 'Select none' }).click();
 
-  await confirm(page.getByRole('row', { name: 'notes.txt 6 B' }), 'Delete');
+  await page.getByLabel('Select notes.txt', { exact: true }).check();
+  await confirm(page, 'Delete, keep versions');
   await page.getByText(/^7 objects/).waitFor();
   await page.getByLabel('Show deleted').check();
   await page.getByRole('row', { name: 'notes.txt deleted' }).getByRole('link').click();
@@ -64,6 +67,10 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
 
   await page.setViewportSize(PHONE.viewport);
   await fits(page);
+  await confirm(page.locator('.history li').first(), 'Delete version permanently');
+  await page.getByText('This object is deleted.').waitFor();
+  await confirm(page, 'Remove delete marker');
+  assert.equal(String(await s3('GET', 'notes.txt')), 'second');
   await follow('documents');
   await follow('photos/');
   await page.getByText(HOSTILE[0]).waitFor();
@@ -92,18 +99,93 @@ test('settings and access keys are changed', async (t) => {
   await page.getByRole('button', { name: 'Add CORS rule' }).click();
   await page.getByText('Allowed origin: https://app.example.com').waitFor();
   await isAccessible(page, 'the settings');
-  await confirm(page.getByRole('region', { name: 'Public access' }), 'Remove');
+  await confirm(page.getByRole('region', { name: 'Public access' }), 'Remove rule');
   assert.equal(await anonymous(), 403);
 
   await follow('Access keys');
   await page.getByLabel('Name', { exact: true }).fill('shop');
-  await page.getByLabel('Buckets, domains and tables').fill('site, shop-*');
-  await page.getByRole('button', { name: 'Create' }).click();
+  await page.getByLabel('Buckets, domains and tables').fill('site, shop-*, a%2Fb, shared/größe 1/*');
+  const [creation] = await Promise.all([page.waitForRequest(/tokens\/shop/), page.getByRole('button', { name: 'Create' }).click()]);
+  assert.match(creation.url(), /read=site,shop-\*,a%2Fb,shared\/gr%C3%B6%C3%9Fe%201\/\*&/);
   assert.match(await page.locator('.secrets pre').nth(1).textContent(), /^[0-9a-f]{40}$/);
   await isAccessible(page, 'the access keys');
-  const row = page.getByRole('row', { name: 'shop read site, shop-*; write site, shop-*' });
+  const row = page.getByRole('row', { name: 'shop read site, shop-*, a%2Fb, shared/größe 1/*; write site, shop-*, a%2Fb, shared/größe 1/*' });
   await confirm(row, 'Revoke');
   await row.waitFor({ state: 'detached' });
+});
+
+test('only what anybody can download is marked public, and the overview has the endpoint', async (t) => {
+  const { page, s3, follow, linkTo } = await setUp(t, 'mixed');
+  const keys = { 'exact': true, 'exact.bak': false, 'listed': false, 'öffentlich.txt': true };
+  for (const key of [...Object.keys(keys), 'closed/k', 'some/k', 'öffentlich/k']) await s3('PUT', key, 'v');
+  const allow = (Action, ...patterns) => ({ Effect: 'Allow', Principal: '*', Action, Resource: patterns.map((pattern) => `arn:aws:s3:::mixed${pattern}`) });
+  await s3('PUT', '?policy', JSON.stringify({ Statement: [allow('s3:GetObject', '/exact', '/öffentlich*', '/some/open/*'), allow('s3:ListBucket', '', '/listed')] }));
+  await follow('mixed');
+  await page.locator('.tools .tag').waitFor();
+  await follow('exact.bak');
+  await page.locator('.history pre').waitFor();
+  assert.deepEqual(await page.locator('.tools .tag').allTextContents(), []);
+  await follow('mixed');
+  await page.locator('.objects .tag').first().waitFor();
+  assert.deepEqual((await page.locator('.objects tbody th').allTextContents()).map((text) => text.trim()),
+    ['closed/', 'some/ partly public', 'öffentlich/ public', 'exact public', 'exact.bak', 'listed', 'öffentlich.txt public']);
+  await follow('Data');
+  await page.getByLabel('Find a domain or table').fill('mixed');
+  await page.locator('.domains tr', { hasText: 'mixed' }).getByText('partly public').waitFor();
+
+  await follow('Cluster');
+  const endpoint = await page.locator('.endpoint').textContent();
+  assert.equal(endpoint, new URL(await linkTo('exact')).origin);
+  for (const [key, isPublic] of Object.entries(keys)) assert.equal((await fetch(`${endpoint}/mixed/${key}`)).status, isPublic ? 200 : 403, key);
+});
+
+test('only the selected objects are deleted, and a failure leaves the rest selected', async (t) => {
+  const { page, s3, follow } = await setUp(t, 'scratch');
+  page.mayFail = true;
+  for (const key of ['a%01%3C', 'b', 'c', 'folder/k', 'kept']) await s3('PUT', key, 'v');
+  const stored = async () => String(await s3('GET', '?encoding-type=url')).match(/(?<=<Key>)[^<]+/g).map(decodeURIComponent);
+  await follow('scratch');
+  await page.getByLabel('Select all shown objects').check();
+  await page.getByLabel('Select kept').uncheck();
+  await page.route(/scratch\/b\?/, (route) => route.abort());
+  await page.getByRole('button', { name: 'Delete permanently …' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText('Delete 3 objects? The content is lost').waitFor();
+  await dialog.getByRole('button', { name: 'Delete permanently' }).click();
+  await dialog.getByText('Deleted 1 of 3, and stopped at b').waitFor();
+  assert.equal(await dialog.locator('pre').textContent(), 'b\nc');
+  assert.deepEqual(await stored(), ['b', 'c', 'folder/k', 'kept']);
+  await page.unroute(/scratch\/b\?/);
+  await dialog.getByRole('button', { name: 'Delete permanently' }).click();
+  await page.locator('.selection').waitFor({ state: 'detached' });
+  assert.deepEqual(await stored(), ['folder/k', 'kept']);
+});
+
+test('locks are explained, and tags are changed without losing others', async (t) => {
+  const { page, s3, follow, confirm } = await setUp(t, 'contracts');
+  page.mayFail = true; // Chromium writes each 404 to the console.
+  await s3('PUT', '?versioning', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+  await s3('PUT', '?object-lock', `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
+    <Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>30</Days></DefaultRetention></Rule></ObjectLockConfiguration>`);
+  await s3('PUT', 'lease.txt', 'signed');
+  await s3('PUT', 'lease.txt?legal-hold', '<LegalHold><Status>ON</Status></LegalHold>');
+  const editTags = async (key) => {
+    await page.getByText('Add or change a tag').click();
+    await s3('PUT', `${key}?tagging`, '<Tagging><TagSet><Tag><Key>team</Key><Value>legal</Value></Tag></TagSet></Tagging>');
+    await page.getByLabel('Tag key').fill('R&D');
+    await page.getByLabel('Tag value').fill(HOSTILE[0]);
+    await page.getByRole('button', { name: 'Set tag' }).click();
+    for (const text of ['team = legal', `R&D = ${HOSTILE[0]}`]) await confirm(page.locator('.tags > .buttons', { hasText: text }), 'Remove tag');
+    await page.locator('.tags', { hasText: 'None' }).waitFor();
+  };
+  await follow('contracts');
+  await follow('lease.txt');
+  await page.getByText(/cannot be deleted until \d{4}-.* Only an administrator can override/).waitFor();
+  await page.getByText('until the hold is released').waitFor();
+  await editTags('lease.txt');
+  await follow('Settings');
+  await page.getByText('a new version cannot be deleted for 30 days').waitFor();
+  await editTags('');
 });
 
 test('styled pages, audio and PDFs open from the S3 port, and a page has no origin', async (t) => {

@@ -105,9 +105,9 @@ test('versions are read, downloaded and erased one by one', async (t) => {
   assert.deepEqual(await download(page, rows.nth(0)), ['Größe 1.csv', Buffer.from('three')]);
   assert.deepEqual(await download(page, rows.nth(1)), ['Größe 1.csv', packed]);
 
-  await button(rows.nth(2), 'Erase …').click();
+  await button(rows.nth(2), 'Erase version …').click();
   await button(page, 'Keep').click();
-  await button(rows.nth(1), 'Erase …').click();
+  await button(rows.nth(1), 'Erase version …').click();
   await isAccessible(page, 'versions');
   await page.setViewportSize(PHONE.viewport);
   await until('the charts have shrunk', () => fits(page).then(() => true, () => false));
@@ -196,7 +196,7 @@ test('a token that may only read is told why it cannot upload or erase', async (
   await put('k', 'v');
   await visit('k');
   await shows(page, '.values pre', ['v']);
-  await button(page, 'Erase …').click();
+  await button(page, 'Erase version …').click();
   await button(page, 'Erase permanently').click();
   await page.getByText('does not have the permission admin').waitFor();
   await choose(page, { a: 'a', b: 'b' });

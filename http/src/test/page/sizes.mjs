@@ -38,11 +38,12 @@ test('a thousand domains and fifty nodes can be browsed', async (t) => {
     await page.route(/mon\/data\?size/, (route) => {
       const query = new URL(route.request().url()).searchParams;
       const matches = domains.filter((line) => line.includes(query.get('contains') ?? ''));
-      const first = (query.get('order') === 'size' ? matches.reverse() : matches).slice(0, Number(query.get('limit')));
+      const first = (query.get('order') === 'size' ? matches.reverse() : matches).slice(0, Number(query.get('limit') ?? Infinity));
       return route.fulfill({ body: [...first, `{"end":true,"matches":${matches.length}}\n`].join('\n') });
     });
     await page.reload();
     await page.getByText('Show more of 50').waitFor();
+    await page.locator('.overview dd', { hasText: /500 MB.* in 1,000 buckets/ }).waitFor();
     assert.match(await page.locator('.nodes tbody tr').first().textContent(), /unreachable/);
     assert.match(await page.locator('.nodes tbody tr').nth(1).textContent(), /full in 12 days/);
     await fits(page);

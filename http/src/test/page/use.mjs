@@ -16,6 +16,8 @@ test('a healthy cluster is shown with its nodes, domains and load', async (t) =>
   await nodes.getByText(/^leader, lag \d/).waitFor();
   assert.deepEqual((await nodes.locator('button').allTextContents()).sort(), cluster.nodes.map((node) => node.id.slice(0, 8)).sort());
   for (const row of await nodes.allTextContents()) assert.match(row, /up.* left, forecast after an hour.* of .*per second(leader|voter|observer), lag \d+0\.1\.0$/);
+  await page.locator('.overview').getByText('Off', { exact: true }).waitFor();
+  await page.locator('.overview').getByText(/^(at least )?[\d.]+ kB$/).waitFor();
   await page.locator('#load ~ .charts canvas').nth(1).waitFor();
   await page.getByRole('link', { name: 'Data', exact: true }).click();
   assert.match(await page.locator('.domains tr', { hasText: 'events' }).textContent(), /^events[\d.]+ kB303$/);
@@ -112,11 +114,11 @@ test('a key of a table is changed only if nobody else has changed it', async (t)
 
   const path = `${url}/mon/table/${encodeURIComponent('<i>sessions</i>')}/a%2F1`;
   assert.equal((await fetch(path, { method: 'PUT', body: 'Bob' })).status, 200);
-  await press('Delete');
+  await press('Delete key permanently');
   await form.getByText(/^The key has version \d+/).waitFor();
   assert.equal(await (await fetch(path)).text(), 'Bob');
   await page.locator('.values pre', { hasText: 'Bob' }).waitFor();
-  await press('Delete');
+  await press('Delete key permanently');
   await page.getByText('This key has no value.').waitFor();
   assert.equal((await fetch(path)).status, 404);
 });

@@ -7,7 +7,12 @@ import { html, useState } from './preact.js';
 
 const PERMISSIONS = ['read', 'append', 'write', 'admin'];
 
-const permissionsOf = (token) => PERMISSIONS.filter((one) => token[one]).map((one) => `${one} ${token[one].map(nameIn).join(', ')}`).join('; ');
+/** The first slash starts a key prefix, so a slash in a name is written as %2F. */
+const encodePattern = (text) => text.split('/').map((part, i) => api.encode(i === 0 ? part.replaceAll('%2F', '/') : part)).join('/').replace(/%2A$/, '*');
+
+const decodePattern = (pattern) => nameIn(pattern.replace(/^[^/]*/, (name) => name.replace(/%2F/gi, '%252F')));
+
+const permissionsOf = (token) => PERMISSIONS.filter((one) => token[one]).map((one) => `${one} ${token[one].map(decodePattern).join(', ')}`).join('; ');
 
 const Secrets = ({ created }) => html`
   <div class="secrets" role="status">
@@ -24,7 +29,7 @@ export function AccessKeys() {
   const [created, setCreated] = useState();
   const [shown, more] = useMore(tokens ?? [], 50);
   const create = async ({ name, may, names, days }) => {
-    const list = names.value.split(',').map((one) => api.encode(one.trim()).replace(/%2A$/, '*')).join(',');
+    const list = names.value.split(',').map((one) => encodePattern(one.trim())).join(',');
     const query = [...may.value.split(' ').map((permission) => `${permission}=${list}`), days.value && `expires=${days.value}d`];
     setCreated(await api.createToken(name.value, query.filter(Boolean).join('&')));
     refresh();
@@ -50,9 +55,10 @@ export function AccessKeys() {
             <${Field} label="May"><select name="may">
               <option value="read write">read and write</option><option value="read">read</option><option value="append">only add</option><option value="admin">administer</option>
             </select><//>
-            <${Field} label="Buckets, domains and tables"><input name="names" required placeholder="photos, logs-*" /><//>
+            <${Field} label="Buckets, domains and tables"><input name="names" required placeholder="photos, logs-*, shared/app/*" /><//>
             <${Field} label="Expires after days"><input name="days" type="number" min="1" placeholder="never" /><//>
           </div>
+          <p class="dim"><code>logs-*</code> matches all names with that prefix. <code>shared/app/*</code> matches the keys in the bucket <code>shared</code> that start with <code>app/</code>, only over S3.</p>
         <//>`}
       ${created && html`<${Secrets} created=${created} />`}
     </section>`;

@@ -33,6 +33,10 @@ export const parseXml = (text) => new DOMParser().parseFromString(text, 'applica
 
 export const textOf = (element, name) => element.querySelector(name)?.textContent;
 
+export const serialize = (node) => new XMLSerializer().serializeToString(node);
+
+export const leaf = (name, text) => `<${name}>${serialize(new Text(text))}</${name}>`;
+
 export const errorIn = (root) => new ApiError(textOf(root, 'Message'), textOf(root, 'Code'));
 
 async function parseError(response) {
@@ -163,6 +167,13 @@ export async function domains({ find, node, order, limit }) {
   const { items, matches, isComplete } = await itemsOf(await send(`/mon/data?${query.filter(Boolean).join('&')}`, {}, 15000));
   if (!isComplete) throw new ApiError('The list of domains was truncated.');
   return { items, matches };
+}
+
+/** Counts the readable domains, and adds up their bytes. The sum is not complete if one has no known size. */
+export async function totalData() {
+  const { items, isComplete } = await itemsOf(await send('/mon/data?size', {}, READ_TIMEOUT_MS));
+  if (!isComplete) throw new ApiError('The list of domains was truncated.');
+  return { count: items.length, size: items.reduce((sum, { size = 0 }) => sum + size, 0), isComplete: items.every(({ size }) => size !== undefined) };
 }
 
 export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`, {}, 15000))).items[0];

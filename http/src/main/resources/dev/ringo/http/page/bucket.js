@@ -1,20 +1,21 @@
 // The page of a bucket: a folder's objects, an object's versions, or the settings.
 
-import { encode, parseXml, textOf } from './api.js';
+import { ApiError, encode, parseXml, textOf } from './api.js';
 import { Confirm, Field, Form, Lazy, errorMessage, useRequest } from './components.js';
 import { ObjectCount } from './count.js';
 import { linkTo } from './domains.js';
-import { bytes, nameIn, partsOf, time, visible } from './format.js';
+import { bytes, counted, nameIn, partsOf, time } from './format.js';
 import { folderOf, linkToFolder } from './keys.js';
 import * as objects from './objects.js';
+import { usePublicBadge } from './policy.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { Preview } from './preview.js';
+import { Properties } from './properties.js';
 import { Settings } from './settings.js';
 import { DropZone, useFinishedUploads } from './upload.js';
 import { Download, MAX_AUTO_PREVIEW_BYTES, Versions } from './value.js';
 
 const PAGE_SIZE = 100;
-const SHOWN_HEADERS = /^(etag|content-(type|encoding|disposition|language)|cache-control|x-amz-(meta-|object-lock-|expiration))/;
 
 /** Returns the pages of a listing so far, and a function that adds the next. */
 function useListing(bucket, prefix, options, changes) {
@@ -31,13 +32,48 @@ function useListing(bucket, prefix, options, changes) {
   return { ...listing, more: listing.next && html`<button type="button" class="quiet" onClick=${() => load(listing)}>Show more</button>` };
 }
 
-const deletionNote = (versioning) => (versioning === 'Enabled' ? 'The versions stay, and can be restored.' : 'This cannot be undone.');
+/** Returns the label for deleting objects, and what it loses. */
+const deletionIn = (versioning) => ({
+  Enabled: ['Delete, keep versions', 'Nothing is lost: "Show deleted" finds the versions, which keep their space and can be restored.'],
+  Suspended: ['Delete, lose version null', 'What was written while versioning was off or suspended is lost. Other versions can be restored.'],
+}[versioning] ?? ['Delete permanently', 'The content is lost, and cannot be restored.']);
 
-function Folder({ bucket, folder, versioning, changes, onChange }) {
+/** The selected keys, and what can be done with them. */
+function Selection({ bucket, versioning, selected, select, onChange }) {
+  const [label, loss] = deletionIn(versioning);
+  // One by one, because the XML of DeleteObjects cannot express every key.
+  const deleteAll = async () => {
+    let done = 0;
+    try {
+      for (; done < selected.length; done += 1) await objects.remove(bucket, { path: selected[done] });
+    } catch (error) {
+      throw new ApiError(`Deleted ${done} of ${selected.length}, and stopped at ${nameIn(selected[done])}: ${errorMessage(error)}`);
+    } finally {
+      select(selected.slice(0, done), false);
+      onChange();
+    }
+  };
+  return html`
+    <div class="buttons selection">
+      <b>${counted(selected.length, 'object')} selected</b>
+      <button type="button" class="link count" onClick=${() => select(selected, false)}>Select none</button>
+      <${Confirm} label=${label} action=${deleteAll}>
+        Delete ${counted(selected.length, 'object')}? ${loss}
+        <pre tabindex="0">${selected.map(nameIn).join('\n')}</pre>
+      <//>
+    </div>`;
+}
+
+function Folder({ bucket, folder, versioning, badge, changes, onChange }) {
   const [find, setFind] = useState('');
   const [withVersions, setWithVersions] = useState(false);
   const { folders, versions, more, error } = useListing(bucket, folder + encode(find), { withVersions, withFolders: true }, changes);
   const name = (path) => nameIn(partsOf(path).slice(partsOf(folder).length - 1).join('%2F') || path);
+  const [selected, setSelected] = useState([]);
+  const select = (paths, isOn) => setSelected((all) => [...all.filter((path) => !paths.includes(path)), ...(isOn ? paths : [])]);
+  const checkbox = (label, paths) => paths?.length > 0 && html`
+    <input type="checkbox" aria-label=${label} checked=${paths.every((path) => selected.includes(path))} onChange=${(event) => select(paths, event.currentTarget.checked)} />`;
+  const selectable = versions?.filter(({ isLatest, isMarker }) => isLatest && !isMarker).map(({ path }) => path);
   return html`
     <div class="buttons tools">
       <input type="search" aria-label="Find by prefix" placeholder="Find by prefix" autocomplete="off" spellcheck="false"
@@ -47,20 +83,20 @@ function Folder({ bucket, folder, versioning, changes, onChange }) {
       <${DropZone} domain=${bucket} folder=${folder} />
     </div>
     <table class="objects">
-      <thead><tr><th scope="col">Name</th><th scope="col">Size</th><th scope="col" class="wide">Modified</th><td /></tr></thead>
+      <thead><tr><td>${checkbox('Select all shown objects', selectable)}</td><th scope="col">Name</th><th scope="col">Size</th><th scope="col" class="wide">Modified</th></tr></thead>
       <tbody>
         ${folders?.map((path) => html`
-          <tr key=${path}><th scope="row" colspan="4"><a class="folder" href=${linkToFolder(bucket, path)}><bdi>${name(path)}</bdi></a></th></tr>`)}
+          <tr key=${path}><td /><th scope="row" colspan="3"><a class="folder" href=${linkToFolder(bucket, path)}><bdi>${name(path)}</bdi></a> ${badge(path, true)}</th></tr>`)}
         ${versions?.filter(({ isLatest }) => isLatest).map(({ path, size, modified, isMarker }) => html`
           <tr key=${path}>
-            <th scope="row"><a href=${linkTo(bucket, path)}><bdi>${name(path)}</bdi></a></th>
+            <td>${!isMarker && checkbox(`Select ${name(path)}`, [path])}</td>
+            <th scope="row"><a href=${linkTo(bucket, path)}><bdi>${name(path)}</bdi></a> ${badge(path)}</th>
             <td>${isMarker ? html`<span class="tag">deleted</span>` : bytes(size)}</td><td class="wide">${time(modified)}</td>
-            <td>${!isMarker && html`
-              <${Confirm} label="Delete" action=${() => objects.remove(bucket, { path }).then(onChange)}>Delete <bdi>${name(path)}</bdi>? ${deletionNote(versioning)}<//>`}</td>
           </tr>`)}
       </tbody>
     </table>
     ${more}
+    ${selected.length > 0 && html`<${Selection} ...${{ bucket, versioning, selected, select, onChange }} />`}
     <p role="status">${error ? errorMessage(error) : !versions ? 'Loading …' : !more && folders.length + versions.length === 0 && 'No objects.'}</p>`;
 }
 
@@ -80,13 +116,13 @@ function Share({ bucket, version }) {
 function Content({ bucket, version }) {
   const { value: headers, error } = useRequest(() => objects.headersOf(bucket, version));
   if (!headers) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
-  return html`
-    <${Preview} type=${headers.get('Content-Type')} read=${(maxBytes, signal) => objects.decodedBytes(bucket, version, maxBytes, signal)} />
-    <dl>${[...headers].filter(([name]) => SHOWN_HEADERS.test(name)).map(([name, value]) => html`<dt>${name}</dt><dd>${visible(value)}</dd>`)}</dl>`;
+  return html`<${Preview} type=${headers.get('Content-Type')} read=${(maxBytes, signal) => objects.decodedBytes(bucket, version, maxBytes, signal)} />`;
 }
 
 function Version({ bucket, version, versioning, onChange }) {
   const { path, id, size, modified, isLatest, isMarker } = version;
+  const [deletion, loss] = deletionIn(versioning);
+  const successor = isLatest ? ' The previous version, if any, becomes current.' : '';
   const ask = (label, question, action) => html`<${Confirm} label=${label} action=${() => action().then(onChange)}>${question}<//>`;
   return html`
     <li>
@@ -97,12 +133,15 @@ function Version({ bucket, version, versioning, onChange }) {
         ${!isMarker && html`<${Download} path=${path} read=${() => objects.storedBytes(bucket, version)} />`}
         ${!isMarker && !isLatest && ask('Restore', `Make a copy of this version the current one?${
           versioning === 'Enabled' ? '' : ' Versioning is suspended, so it replaces the version null for good.'}`, () => objects.restore(bucket, version))}
-        ${!isMarker && isLatest && ask('Delete', `Delete this object? ${deletionNote(versioning)}`, () => objects.remove(bucket, { path }))}
-        ${versioning && ask('Remove', `Remove version ${id} permanently?${isLatest ? ' The previous one becomes current.' : ''}`, () => objects.remove(bucket, version))}
+        ${!isMarker && isLatest && ask(deletion, `Delete this object? ${loss}`, () => objects.remove(bucket, { path }))}
+        ${isMarker && ask('Remove delete marker', `Remove this delete marker? No content is lost.${successor}`, () => objects.remove(bucket, version))}
+        ${!isMarker && versioning && ask('Delete version permanently',
+          `Delete version ${id}? Its content is lost, and cannot be restored.${successor}`, () => objects.remove(bucket, version))}
       </div>
       ${!isMarker && html`
+        <${Lazy} summary="Lock, metadata and tags" isOpen=${isLatest}><${Properties} ...${{ bucket, version }} /><//>
         <${Lazy} summary="Share"><${Share} ...${{ bucket, version }} /><//>
-        <${Lazy} summary="Preview and metadata" isOpen=${isLatest && size <= MAX_AUTO_PREVIEW_BYTES}><${Content} ...${{ bucket, version }} /><//>`}
+        <${Lazy} summary="Preview" isOpen=${isLatest && size <= MAX_AUTO_PREVIEW_BYTES}><${Content} ...${{ bucket, version }} /><//>`}
     </li>`;
 }
 
@@ -116,7 +155,10 @@ function ObjectVersions({ bucket, path, versioning, changes, onChange }) {
       ${own.map((version) => html`<${Version} key=${`${version.id} ${version.modified}`} ...${{ bucket, version, versioning, onChange }} />`)}
     </ol>
     ${own.length === versions.length && more}
-    <${Lazy} summary="Erase versions from all disks"><${Versions} domain=${bucket} ...${{ path, changes, onChange }} /><//>`;
+    <${Lazy} summary="Erase versions from all disks">
+      <p class="dim">After a permanent deletion, the bytes stay on the disks until they are compacted. Erasing removes them now.</p>
+      <${Versions} domain=${bucket} ...${{ path, changes, onChange }} />
+    <//>`;
 }
 
 function Usage({ size, quota }) {
@@ -131,7 +173,8 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health })
   const [edits, setEdits] = useState(0);
   const changes = edits + useFinishedUploads();
   const { value: versioning } = useRequest(async () => textOf(parseXml(await objects.setting(bucket, 'versioning')), 'Status'), [edits, target]);
-  const shared = { bucket, versioning, changes, onChange: () => setEdits((many) => many + 1) };
+  const badge = usePublicBadge(bucket, health, [edits, target]);
+  const shared = { bucket, versioning, badge, changes, onChange: () => setEdits((many) => many + 1) };
   useEffect(() => heading.current.focus(), [target, isFolder, showsSettings]);
   const parts = partsOf(target);
   const last = showsSettings ? 'Settings' : nameIn(parts.at(-1));
@@ -143,7 +186,7 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health })
           ${parts.slice(0, -1).map((name, i) => html` / <a href=${linkToFolder(bucket, `${parts.slice(0, i + 1).join('%2F')}%2F`)}><bdi>${nameIn(name) || '/'}</bdi></a>`)}
           ${last && html` / <bdi>${last}</bdi>`}
         </h2>
-        <span class="count">${health?.public_buckets?.includes(bucket.domain) && html`<span class="tag">public</span>`}</span>
+        <span class="count">${badge(target, isFolder || !target)}</span>
         <${Usage} ...${bucket} />
         ${!showsSettings && html`<a href=${`#settings/${bucket.path}`}>Settings</a>`}
       </div>

@@ -8,6 +8,7 @@ import { Domains } from './domains.js';
 import { nameIn, time } from './format.js';
 import { Charts } from './charts.js';
 import { Nodes } from './nodes.js';
+import { Overview } from './overview.js';
 import { Field, Form, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
@@ -38,6 +39,7 @@ function Cluster({ health, onChoose }) {
   const hour = usePoll(api.lastHour, 30000);
   return html`
     ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
+    ${health.value && html`<${Overview} health=${health.value} />`}
     ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${onChoose} />`}
     ${hour.value && html`<${Charts} nodes=${hour.value} />`}`;
 }

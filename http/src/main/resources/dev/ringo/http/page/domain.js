@@ -11,6 +11,8 @@ import { TableValue, Versions } from './value.js';
 
 const CHUNKS = 10;
 
+const DELETE = 'Delete key permanently';
+
 /** Puts a value. For a table, sets or deletes a key on condition that its version has not changed. */
 function Put({ domain, folder, path, version, onDone }) {
   const pending = useRef({});
@@ -34,16 +36,16 @@ function Put({ domain, folder, path, version, onDone }) {
     const body = file.files[0] ?? value.value;
     const seen = at === path ? version : undefined;
     try {
-      if (button === 'Delete') await api.remove(domain, at, seen || undefined);
+      if (button === DELETE) await api.remove(domain, at, seen || undefined);
       else await (domain.table ? api.set(domain, at, body, seen) : put(at, body));
     } finally {
       // Reload after a conflict too, to show the other writer's value.
       onDone();
     }
-    return `${button === 'Delete' ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
+    return `${button === DELETE ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
   };
   return html`
-    <${Form} label="Put a value" buttons=${domain.table ? ['Set', 'Delete'] : ['Put']} action=${action}>
+    <${Form} label="Put a value" buttons=${domain.table ? ['Set', DELETE] : ['Put']} action=${action}>
       <h4>${domain.table ? 'Set a key' : path ? 'Add a value' : 'Put a value'}</h4>
       <${Field} label="Key"><input name="key" required autocomplete="off" spellcheck="false"
         key=${path ?? folder} defaultValue=${name} /><//>

@@ -5,6 +5,7 @@ import { bytes, count, nameOf, nodeName } from './format.js';
 import { Check, Field, Form, usePoll, errorMessage } from './components.js';
 import { ObjectCount } from './count.js';
 import { createBucket } from './objects.js';
+import { usePublicBadge } from './policy.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
 const PAGE_SIZE = 10;
@@ -64,10 +65,11 @@ const New = ({ onCreated }) => html`
 
 function Row({ domain, health }) {
   const name = nameOf(domain.domain, domain.path);
+  const badge = usePublicBadge(domain, health);
   return html`
     <tr>
-      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${[domain.table && 'table', domain.bucket && 'bucket', health?.public_buckets?.includes(domain.domain) && 'public']
-        .map((tag) => tag && html`<span class="tag">${tag}</span>`)}</div></th>
+      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${[domain.table && 'table', domain.bucket && 'bucket']
+        .map((tag) => tag && html`<span class="tag">${tag}</span>`)}${badge('', true)}</div></th>
       <td>${domain.size === undefined ? '–' : bytes(domain.size)}</td>
       <td class="wide">${domain.bucket ? html`<${ObjectCount} bucket=${domain} isBrief />` : domain.entries === undefined ? '–' : count(domain.entries)}</td>
       <td>${replicasOf(domain, health)}</td>

@@ -1,6 +1,6 @@
 // The S3 operations, through the gateway. Keys and prefixes are percent-encoded, including their slashes.
 
-import { WRITE_TIMEOUT_MS, encode, errorIn, firstBytes, parseXml, send, textOf } from './api.js';
+import { WRITE_TIMEOUT_MS, encode, errorIn, firstBytes, leaf, parseXml, send, textOf } from './api.js';
 
 const MIN_PART_BYTES = 16 * 2 ** 20;
 const MAX_PARTS = 10000;
@@ -55,6 +55,14 @@ export const remove = (bucket, version) => request('DELETE', bucket, targetOf(ve
 
 /** Makes a copy of a version the current one. */
 export const restore = (bucket, version) => xml('PUT', bucket, version.path, { headers: { 'x-amz-copy-source': `${bucket.path}/${targetOf(version)}` } });
+
+/** Returns the tags of a version, or of the bucket if its path is empty. */
+export const tags = (bucket, version) => xml('GET', bucket, `${targetOf(version)}&tagging`).then(
+  (root) => [...root.querySelectorAll('Tag')].map((tag) => ({ key: textOf(tag, 'Key'), value: textOf(tag, 'Value') })),
+  (error) => (error.code === 'NoSuchTagSet' ? [] : Promise.reject(error)));
+
+export const setTags = (bucket, version, all) => request('PUT', bucket, `${targetOf(version)}&tagging`,
+  { body: `<Tagging><TagSet>${all.map(({ key, value }) => `<Tag>${leaf('Key', key)}${leaf('Value', value)}</Tag>`).join('')}</TagSet></Tagging>` });
 
 export const share = async (bucket, version, validity, endpoint) =>
   (await (await request('GET', bucket, `${targetOf(version)}&share=${validity}${endpoint && `&endpoint=${encode(endpoint)}`}`)).json()).url;

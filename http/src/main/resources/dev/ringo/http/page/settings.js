@@ -1,13 +1,13 @@
 // The settings of a bucket. The forms add common rules; other rules are listed, and stay as they are.
 
-import { parseXml, textOf } from './api.js';
+import { leaf, parseXml, serialize, textOf } from './api.js';
 import { Confirm, Field, Form, Lazy, errorMessage, useRequest } from './components.js';
 import { Replicas } from './domain.js';
+import { counted } from './format.js';
 import * as objects from './objects.js';
 import { html } from './preact.js';
-
-const serialize = (node) => new XMLSerializer().serializeToString(node);
-const leaf = (name, text) => `<${name}>${serialize(new Text(text))}</${name}>`;
+import { LOCK_MODES } from './properties.js';
+import { Tags } from './tags.js';
 
 const DISABLED = leaf('Status', 'Disabled');
 
@@ -32,7 +32,7 @@ const POLICY = {
 };
 
 /** A list of rules, and a form whose fields `ruleFrom` turns into another one. */
-function Rules({ bucket, changes, onChange, title, name, format, none, button, ruleFrom, children }) {
+function Rules({ bucket, changes, onChange, title, name, format, none, loss, button, ruleFrom, children }) {
   const read = () => objects.setting(bucket, name).then((text) => (text ? format.split(text) : []));
   const { value: rules, error } = useRequest(read, [changes]);
   // Reads again, as somebody else may have changed the rules since the page was opened.
@@ -51,7 +51,7 @@ function Rules({ bucket, changes, onChange, title, name, format, none, button, r
             <${Confirm} label="Enable" action=${() => change((all) => all.map((one) => (one === rule ? one.replace(DISABLED, leaf('Status', 'Enabled')) : one)))}>
               Enable this rule? What is due is deleted within minutes.
             <//>`}
-          <${Confirm} label="Remove" action=${() => change((all) => all.filter((other) => other !== rule))}>Remove this rule?<//>
+          <${Confirm} label="Remove rule" action=${() => change((all) => all.filter((other) => other !== rule))}>Remove this rule? ${loss} No object is lost.<//>
         </div>`)}
       <${Form} label=${button} buttons=${[button]} action=${(fields) => change((all) => [...all, ruleFrom(fields)])}><div class="fields">${children}</div><//>
     </section>`;
@@ -65,6 +65,12 @@ const lifecycleRule = ({ prefix, what, days }) => {
 const corsRule = ({ origin, methods }) => `<CORSRule>${leaf('AllowedOrigin', origin.value.replace(/\/$/, ''))}
   ${methods.value.split(' ').map((method) => leaf('AllowedMethod', method)).join('')}${leaf('AllowedHeader', '*')}${leaf('ExposeHeader', 'ETag')}</CORSRule>`;
 
+function defaultRetention(lock) {
+  const [mode, days, years] = ['Mode', 'Days', 'Years'].map((name) => textOf(lock, name));
+  return mode ? `By default, a new version cannot be deleted for ${counted(Number(days ?? years), days ? 'day' : 'year')}. ${LOCK_MODES[mode]}`
+    : 'A new version is locked only on request.';
+}
+
 export function Settings(props) {
   const { bucket, versioning, onChange } = props;
   const { value: lock } = useRequest(() => objects.setting(bucket, 'object-lock').then((text) => text && parseXml(text)));
@@ -76,13 +82,15 @@ export function Settings(props) {
   return html`
     <section class="setting" aria-label="Versioning">
       <h3>Versioning</h3>
-      <div class="buttons">${versioning ?? 'Off'}${lock ? `, with object lock. ${textOf(lock, 'Rule') ? describe(lock.querySelector('Rule')) : ''}`
+      <div class="buttons">${versioning ?? 'Off'}${lock ? `, with object lock. ${defaultRetention(lock)}`
         : html`<${Confirm} label=${verb} action=${toggle}>${effect}<//>`}</div>
     </section>
-    <${Rules} ...${props} title="Public access" name="policy" format=${POLICY} none="Every request needs an access key." button="Let anybody download" ruleFrom=${grant}>
+    <${Rules} ...${props} title="Public access" name="policy" format=${POLICY} none="Every request needs an access key." button="Let anybody download" ruleFrom=${grant}
+      loss="Public links that depend on it stop working.">
       ${prefix()}
     <//>
-    <${Rules} ...${props} title="Lifecycle" name="lifecycle" format=${xmlFormat('LifecycleConfiguration')} none="No rule deletes anything." button="Add lifecycle rule" ruleFrom=${lifecycleRule}>
+    <${Rules} ...${props} title="Lifecycle" name="lifecycle" format=${xmlFormat('LifecycleConfiguration')} none="No rule deletes anything." button="Add lifecycle rule" ruleFrom=${lifecycleRule}
+      loss="It stops deleting.">
       <${Field} label="Delete"><select name="what">
         <option value="NoncurrentVersionExpiration NoncurrentDays">old versions</option>
         <option value="Expiration Days">objects, including existing ones</option>
@@ -92,9 +100,11 @@ export function Settings(props) {
       <${Field} label="After days"><input name="days" type="number" min="1" required /><//>
     <//>
     <${Rules} ...${props} title="CORS" name="cors" format=${xmlFormat('CORSConfiguration')} button="Add CORS rule" ruleFrom=${corsRule}
+      loss="Its origins lose access, unless it is the last rule: then the default applies again."
       none="Any web page can send signed requests. While tokens are off, only pages from localhost can.">
       <${Field} label="Origin"><input name="origin" required placeholder="https://app.example.com" /><//>
       <${Field} label="May"><select name="methods"><option value="GET HEAD">read</option><option value="GET HEAD PUT POST DELETE">read and write</option></select><//>
     <//>
+    <section class="setting" aria-label="Tags"><h3>Tags</h3><${Tags} ...${props} /></section>
     <${Lazy} summary="Replica placement"><${Replicas} domain=${bucket} /><//>`;
 }

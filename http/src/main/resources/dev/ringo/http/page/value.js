@@ -78,11 +78,11 @@ function Version({ domain, path, version, isNewest, isRecent, onErased }) {
         <span class="dim">${[bytes(version.size), type, encoding].filter(Boolean).join(', ')}</span>
         ${!showsPreview && html`<button type="button" class="quiet" onClick=${() => setShowsPreview(true)}>Preview</button>`}
         <${Download} path=${path} read=${() => api.storedBytes(domain, path, version)} />
-        <button type="button" class="quiet" aria-expanded=${confirms} onClick=${() => setConfirms(!confirms)}>Erase …</button>
+        <button type="button" class="quiet" aria-expanded=${confirms} onClick=${() => setConfirms(!confirms)}>Erase version …</button>
       </p>
       ${confirms && html`
         <${Form} label="Erase a version" buttons=${['Keep', 'Erase permanently']} action=${(_, button) => (button === 'Keep' ? setConfirms(false) : erase())}>
-          <div>Erase version ${version.id} on all nodes? This cannot be undone.
+          <div>Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
             Backups need <a href="/page/guide.html?run/erase" target="_blank">a further step</a>.</div>
         <//>`}
       ${showsPreview && html`<${Preview} type=${type} read=${(maxBytes, signal) => api.decodedBytes(domain, path, version, maxBytes, signal)} />`}
