@@ -177,11 +177,12 @@ public final class Gateway {
             SystemMaterializer.get(system).materializer(),
             stopping),
         new Metrics(
-            client,
-            settings.budgets(),
-            services.meter().totals(),
-            new BucketMetrics(services.member().catalog(), services.quotas()),
-            connections).with(settings.accessLog()),
+                client,
+                settings.budgets(),
+                services.meter().totals(),
+                new BucketMetrics(services.member().catalog(), services.quotas()),
+                connections)
+            .with(settings.accessLog()),
         tokens,
         settings.s3());
   }
