@@ -35,7 +35,6 @@ public final class BucketImport {
       "the source is encrypted, and Ringo would store plaintext; --decrypt accepts that";
 
   private static final int PARALLELISM = 8;
-  private static final int INSUFFICIENT_STORAGE = 507;
 
   /** The settings of a bucket that are compared. */
   public enum Setting {
@@ -242,12 +241,9 @@ public final class BucketImport {
     } catch (RuntimeException e) {
       report(subject, reasonOf(e));
       verify(
-          !(e instanceof S3Exception refused && refused.statusCode() == INSUFFICIENT_STORAGE),
-          "Ringo is full; add space and run the command again");
+          !hasCode(e, "InsufficientStorage"), "Ringo is full; add space and run the command again");
       verify(
-          !(e instanceof S3Exception limited
-              && limited.awsErrorDetails() != null
-              && "QuotaExceeded".equals(limited.awsErrorDetails().errorCode())),
+          !hasCode(e, "QuotaExceeded"),
           "the bucket has reached its quota; raise it and run the command again");
       verify(
           e instanceof CommandFailure || (source.isReachable() && target.isReachable()),
@@ -271,5 +267,12 @@ public final class BucketImport {
             && refused.awsErrorDetails().errorMessage() != null
         ? refused.awsErrorDetails().errorMessage()
         : failure.getMessage();
+  }
+
+  /** Goes by the code, because a late error has the status 200. */
+  private static boolean hasCode(RuntimeException failure, String code) {
+    return failure instanceof S3Exception it
+        && it.awsErrorDetails() != null
+        && code.equals(it.awsErrorDetails().errorCode());
   }
 }

@@ -83,7 +83,7 @@ final class RetryingClient {
     Stream.concat(signature.lines(), Stream.of(headers))
         .forEach(line -> request.headers(line.split(": ?", 2)));
     HttpResponse<String> reply = http.send(request.build(), BodyHandlers.ofString());
-    if (reply.statusCode() >= 500) {
+    if (reply.statusCode() >= 500 || reply.body().contains("<Code>InternalError</Code>")) {
       throw new IOException(reply + ": " + reply.body());
     }
     return reply;

@@ -107,7 +107,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
     return CopySource.find(store, request)
         .thenCompose(
             source ->
-                SlowReply.keepAlive(
+                SlowReply.ofCopy(
                         copyRange(
                             source,
                             rangeOf(request, source.version().size()),
@@ -195,7 +195,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
                 });
     // The reply must not begin while the body arrives, whose memory stays reserved until the end.
     return CompletableFuture.anyOf(parsed, reply.toCompletableFuture())
-        .thenCompose(any -> SlowReply.keepAlive(reply, context.materializer()));
+        .thenCompose(any -> SlowReply.ofCompletion(reply, context.materializer()));
   }
 
   private static HttpResponse completed(S3Request request, MultipartUploads.Completed object) {

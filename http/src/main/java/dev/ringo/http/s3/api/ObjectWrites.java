@@ -95,7 +95,7 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
                 bucket.name(),
                 algorithm,
                 payload -> write(object, payload).thenApply(ObjectWrites::copied));
-    return SlowReply.keepAlive(reply, context.materializer())
+    return SlowReply.ofCopy(reply, context.materializer())
         .thenApply(it -> it.addHeaders(source.headers()));
   }
 

@@ -5,14 +5,19 @@ import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.stream.Materializer;
+import akka.stream.StreamTcpException;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.SpooledContent;
 import dev.ringo.http.s3.xml.XmlWriter;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,17 +38,55 @@ final class SlowReply {
 
   private SlowReply() {}
 
-  /** Returns a reply with a strict XML entity unchanged if it is ready within a second. */
-  static CompletionStage<HttpResponse> keepAlive(
+  /**
+   * A late failure cuts the connection. Some clients take any complete reply with the status 200
+   * for a success, and their move would then delete the source.
+   */
+  static CompletionStage<HttpResponse> ofCopy(
       CompletionStage<HttpResponse> reply, Materializer materializer) {
+    return keepAlive(
+        reply,
+        error -> {
+          throw new StreamTcpException("the copy failed: " + error.getMessage());
+        },
+        materializer);
+  }
+
+  /**
+   * A late failure is an error document. There, SDKs retry InternalError but not
+   * ServiceUnavailable.
+   */
+  static CompletionStage<HttpResponse> ofCompletion(
+      CompletionStage<HttpResponse> reply, Materializer materializer) {
+    return keepAlive(
+        reply,
+        error ->
+            (error.error() == S3Error.SERVICE_UNAVAILABLE
+                    ? S3Error.INTERNAL_ERROR.exception(error.getMessage())
+                    : error)
+                .reply(""),
+        materializer);
+  }
+
+  /** Returns a reply with a strict XML entity unchanged if it is ready within a second. */
+  private static CompletionStage<HttpResponse> keepAlive(
+      CompletionStage<HttpResponse> reply,
+      Function<S3Exception, HttpResponse> onLateError,
+      Materializer materializer) {
     return Source.completionStage(reply)
-        .keepAlive(MAX_SILENCE, () -> early(reply))
+        .keepAlive(
+            MAX_SILENCE,
+            () ->
+                early(
+                    reply
+                        .thenApply(SpooledContent::unlessRefused)
+                        .exceptionally(it -> onLateError.apply(error(it)))))
         .runWith(Sink.head(), materializer);
   }
 
   private static HttpResponse early(CompletionStage<HttpResponse> reply) {
     Source<ByteString, NotUsed> root =
-        Source.completionStage(reply.exceptionally(SlowReply::error))
+        Source.completionStage(reply)
             .map(SlowReply::withoutDeclaration)
             .keepAlive(MAX_SILENCE, () -> SPACES);
     return StreamedReply.chunked(
@@ -52,11 +95,12 @@ final class SlowReply {
         .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
   }
 
-  private static HttpResponse error(Throwable failure) {
-    LOG.warn("A copy or completion failed after its reply had begun", failure);
-    return S3Failures.translate(failure)
-        .orElse(S3Error.INTERNAL_ERROR.exception("Internal error; see the node's log."))
-        .reply("");
+  private static S3Exception error(Throwable failure) {
+    Optional<S3Exception> known = S3Failures.translate(failure);
+    String message = "A copy or completion failed after its reply had begun";
+    known.ifPresentOrElse(
+        it -> LOG.warn("{}: {}", message, it.error().code()), () -> LOG.warn(message, failure));
+    return known.orElse(S3Error.INTERNAL_ERROR.exception("Internal error; see the node's log."));
   }
 
   private static ByteString withoutDeclaration(HttpResponse reply) {

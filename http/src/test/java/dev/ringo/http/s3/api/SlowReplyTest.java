@@ -1,15 +1,18 @@
 package dev.ringo.http.s3.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.Materializer;
 import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.xml.XmlElement;
 import dev.ringo.http.s3.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -31,8 +34,11 @@ final class SlowReplyTest {
 
   /** Reads the reply, and lets the operation end only after a space has arrived. */
   private byte[] bodyAfter(Runnable end) {
-    return SlowReply.keepAlive(result, STREAMS)
-        .thenCompose(
+    return bodyAfter(SlowReply.ofCompletion(result, STREAMS), end);
+  }
+
+  private static byte[] bodyAfter(CompletionStage<HttpResponse> slow, Runnable end) {
+    return slow.thenCompose(
             reply ->
                 reply
                     .entity()
@@ -48,7 +54,7 @@ final class SlowReplyTest {
                         },
                         STREAMS))
         .toCompletableFuture()
-        .orTimeout(15, TimeUnit.SECONDS)
+        .orTimeout(19, TimeUnit.SECONDS)
         .join()
         .toArray();
   }
@@ -64,5 +70,23 @@ final class SlowReplyTest {
   void aLateFailureIsAnErrorDocument() {
     byte[] body = bodyAfter(() -> result.completeExceptionally(Conditions.failed()));
     assertThat(XmlElement.parse(body, "Error").text("Code")).contains("PreconditionFailed");
+  }
+
+  @Test
+  void aLateOutageHasACodeThatSdksRetry() {
+    byte[] body =
+        bodyAfter(
+            () -> result.completeExceptionally(S3Error.SERVICE_UNAVAILABLE.exception("down")));
+    assertThat(XmlElement.parse(body, "Error").text("Code")).contains("InternalError");
+  }
+
+  @Test
+  void aFailedCopyNeverGetsACompleteReplyWithTheStatusOfASuccess() {
+    assertThatThrownBy(
+            () ->
+                bodyAfter(
+                    SlowReply.ofCopy(result, STREAMS),
+                    () -> result.completeExceptionally(Conditions.failed())))
+        .hasMessageContaining("the copy failed");
   }
 }
