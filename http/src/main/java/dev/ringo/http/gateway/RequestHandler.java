@@ -76,7 +76,7 @@ final class RequestHandler {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
-    this.domains = new DomainRequests(context);
+    this.domains = new DomainRequests(context, metrics.buckets()::requestsFor);
     this.tables = new TableRequests(context);
     this.retention = new RetentionRequests(context.client());
     this.replicaCounts = new ReplicaCountRequests(context.client());

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,6 +62,13 @@ public final class BucketMetrics {
   private void count(Call call, String prefix) {
     PercentEncoding.decodeLatin1(call.partsAfter(prefix + "/")[0])
         .ifPresent(name -> increment(name, call.isGet()));
+  }
+
+  /** Returns a bucket's requests through this node since its start; empty if it has no series. */
+  public Optional<Long> requestsFor(DomainName bucket) {
+    String name = bucket.baseName().latin1();
+    track(name);
+    return Optional.ofNullable(tracked.get(name)).map(it -> it.reads().sum() + it.writes().sum());
   }
 
   private void increment(String name, boolean isRead) {

@@ -21,6 +21,7 @@ public record DomainLine(
     Optional<Long> entries,
     Optional<Long> size,
     Optional<Long> quota,
+    Optional<Long> requests,
     Optional<String> next,
     Optional<RetentionReply> retention,
     Optional<Long> expired,

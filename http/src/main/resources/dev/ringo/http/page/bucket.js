@@ -161,10 +161,11 @@ function ObjectVersions({ bucket, path, versioning, changes, onChange }) {
     <//>`;
 }
 
-function Usage({ size, quota }) {
+function Usage({ size, quota, requests }) {
   return size !== undefined && html`
     <span class="dim" title="Includes old versions, unfinished uploads, and deleted objects until they are compacted">
       Stored: ${bytes(size)}${quota && ` of a quota of ${bytes(quota)}`}${size >= quota && html`. <strong>Uploads are refused.</strong>`}
+      ${requests !== undefined && ` · ${counted(requests, 'request')} to this node`}
     </span>`;
 }
 

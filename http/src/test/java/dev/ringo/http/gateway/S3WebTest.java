@@ -476,7 +476,8 @@ final class S3WebTest {
     node.send("GET", "/mon/data/invented/k", "", BEARER);
     assertThat(node.send("POST", "/mon/retention/metered?quota=off", "", user).status())
         .isEqualTo(403);
-    assertThat(node.send("GET", "/mon/data?size", "", user).text()).contains("\"quota\":1000000");
+    assertThat(node.send("GET", "/mon/data?size", "", user).text())
+        .contains("\"quota\":1000000,\"requests\":3");
     node.eventually(
         () ->
             assertThat(node.send("GET", "/metrics", "", user).text())

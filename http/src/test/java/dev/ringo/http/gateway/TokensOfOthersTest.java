@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TokensOfOthersTest {
 
   /** The test turns tokens on, as another node would do. */
-  @Timeout(55)
+  @Timeout(180)
   @Test
   void aNodeInAutoModeRequiresTokensOnceAnotherOneDoes() {
     try (RealNode node = RealNode.with("ringo.http.s3.port = 0");

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The list of the domains that a caller may read, optionally with their sizes and ends. The last
@@ -41,6 +42,7 @@ record DomainList(
     boolean withSizes,
     boolean withEnds,
     Catalog catalog,
+    Function<DomainName, Optional<Long>> requestCounts,
     boolean confirmed,
     Duration timeout) {
 
@@ -166,6 +168,7 @@ record DomainList(
         size.map(DomainSize::entries),
         size.map(DomainSize::bytes),
         current.bucket().quota().stream().boxed().findAny(),
+        size.flatMap(any -> requestCounts.apply(domain.domain())),
         end.map(it -> it.next().toString()),
         end.map(it -> RetentionRequests.fieldsOf(it.retention())),
         expiring.map(RetentionPolicy::first),

@@ -66,13 +66,16 @@ public final class DomainRequests {
 
   private final GatewayContext context;
   private final RingoClient client;
+  private final Function<DomainName, Optional<Long>> requestCounts;
   private final Uploads uploads;
   private final Gets gets;
   private final Batches batches;
   private final ErasureRequests erasures;
   private final LineLists lists;
 
-  public DomainRequests(GatewayContext context) {
+  public DomainRequests(
+      GatewayContext context, Function<DomainName, Optional<Long>> requestCounts) {
+    this.requestCounts = requestCounts;
     this.context = context;
     this.client = context.client();
     this.uploads = new Uploads(context);
@@ -99,6 +102,7 @@ public final class DomainRequests {
               withSizes,
               withEnds,
               context.member().catalog(),
+              requestCounts,
               confirmed,
               call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());

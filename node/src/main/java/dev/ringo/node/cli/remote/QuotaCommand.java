@@ -49,13 +49,14 @@ public final class QuotaCommand {
     if (bucket.isPresent() && lines.isEmpty()) {
       throw CommandFailure.notFound("no such bucket or domain: list them with 'ringo quota'");
     }
-    TextTable table = new TextTable("name", "stored", "quota", "used");
+    TextTable table = new TextTable("name", "stored", "quota", "used", "requests to this node");
     for (DomainLine line : lines) {
       table.add(
           Paths.display(line.domain(), line.path()),
           line.size().map(ProgressLines::bytes),
           line.quota().map(ProgressLines::bytes),
-          line.quota().flatMap(quota -> line.size().map(bytes -> (100 * bytes / quota) + "%")));
+          line.quota().flatMap(quota -> line.size().map(bytes -> (100 * bytes / quota) + "%")),
+          line.requests());
     }
     json.print(table, lines.stream().map(ReplyJson::fields).toList());
   }
