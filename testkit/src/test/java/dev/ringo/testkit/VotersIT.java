@@ -52,6 +52,7 @@ final class VotersIT {
   }
 
   @Test
+  @Tag("nightly")
   void aRollingRestartInMemoryKeepsAllDomains() {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       for (int node = 0; node < 3; node++) {

@@ -21,6 +21,7 @@ import picocli.CommandLine;
 final class ChaosIT {
 
   @Test
+  @Tag("nightly")
   void nothingIsLostInTwoMinutesOfFaults() {
     assertGuaranteesHold("chaos", "--tables --removals --minutes 2 --every 15");
   }

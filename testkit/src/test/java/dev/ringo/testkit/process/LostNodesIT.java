@@ -45,6 +45,7 @@ final class LostNodesIT {
   @TempDir private Path data;
 
   @Test
+  @Tag("nightly")
   void twoOfFiveWaitForUnresponsiveNodesAndRefuseThemOnceTheyAreForgotten() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "three-of-five"))) {
       List<ProcessNode> nodes = harness.start(5, NodeSpec.SMALL);
