@@ -152,6 +152,11 @@ final class StorageFaultsTest {
     Awaitility.await("the client to find the new leader")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> !Services.of(cluster.system(0)).member().log().isInMinority());
+    Awaitility.await("the client to know both nodes")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            Services.of(cluster.system(0)).member().view()::membership,
+            it -> it.ring().nodes().containsAll(List.of(nodes.get(0).node(), nodes.get(2).node())));
     put(7, 7);
     start(1);
 
