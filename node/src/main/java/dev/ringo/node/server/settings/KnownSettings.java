@@ -74,7 +74,7 @@ public record KnownSettings(Config defaults) {
             ? value.substring(1, value.length() - 1)
             : value;
     return Arrays.stream(items.split(",", -1))
-        .map(String::strip)
+        .map(item -> item.strip().replaceFirst("^\"(.*)\"$", "$1"))
         .filter(s -> !s.isEmpty())
         .toList();
   }

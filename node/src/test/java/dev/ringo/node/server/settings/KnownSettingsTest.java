@@ -41,7 +41,7 @@ final class KnownSettingsTest {
             "ringo.room=1 MiB",
             "ringo.many=4",
             "ringo.quick=off",
-            "ringo.names=[c, d]",
+            "ringo.names=[c, \"d\"]",
             "ringo.word=a=b");
     assertThat(changed.getDuration("ringo.pause")).isEqualTo(Duration.ofMillis(500));
     assertThat(changed.getBytes("ringo.room")).isEqualTo(1024 * 1024);
