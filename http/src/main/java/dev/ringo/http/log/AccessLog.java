@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * Writes lines in batches, on a thread of its own. Unlike Logback's AsyncAppender, it limits its
@@ -30,7 +31,7 @@ public final class AccessLog {
   private final RollingFile file;
   private Appender<String> appender;
   private boolean hasFailed;
-  private List<String> queue = new ArrayList<>();
+  private List<Supplier<String>> queue = new ArrayList<>();
   private int queuedBytes;
 
   /** Reads the settings in {@code ringo.http}, and opens nothing yet. */
@@ -65,25 +66,25 @@ public final class AccessLog {
     };
   }
 
-  /** Queues or drops a line of ASCII. */
-  synchronized void add(String line) {
+  /** Queues or drops a line of ASCII. It is formatted with its batch, while that code is cached. */
+  synchronized void add(int bytes, Supplier<String> line) {
     if (queuedBytes < MAX_QUEUED_BYTES) {
-      queuedBytes += line.length();
+      queuedBytes += bytes;
       queue.add(line);
     } else {
       dropped.increment();
     }
   }
 
-  private synchronized List<String> take() {
-    List<String> lines = queue;
+  private synchronized List<Supplier<String>> take() {
+    List<Supplier<String>> lines = queue;
     queue = new ArrayList<>();
     queuedBytes = 0;
     return lines;
   }
 
   private void flush() {
-    List<String> lines = take();
+    List<String> lines = take().stream().map(Supplier::get).toList();
     if (lines.isEmpty()) {
       return;
     } else if (hasFailed) {

@@ -8,6 +8,8 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.AccessRecord.Deletion;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -19,9 +21,8 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 
 /**
@@ -32,6 +33,7 @@ import java.util.Queue;
 public final class ConnectionLog {
 
   private static final int MAX_NAME_BYTES = 4096;
+  private static final int USUAL_HEAD_BYTES = 1024;
   private static final String LENGTH = "\r\nContent-Length: ";
   private static final ByteString LAST_CHUNK = ByteString.fromString("0\r\n\r\n");
 
@@ -102,6 +104,42 @@ public final class ConnectionLog {
     return new Deletion(encode(it.key()), it.version().map(ConnectionLog::encode), it.error());
   }
 
+  /** The fields of {@code docs/run/access-log.md}. Null ones are omitted. */
+  private record Line(
+      @JsonSerialize(using = ToStringSerializer.class) Instant time,
+      String requestId,
+      String client,
+      String token,
+      String claimedToken,
+      String method,
+      String operation,
+      String bucket,
+      String key,
+      String version,
+      int status,
+      Optional<String> error,
+      Boolean aborted,
+      long bytesIn,
+      long bytesOut,
+      long durationUs,
+      Optional<List<Deletion>> objects) {
+    private static final int FIXED_BYTES = 256;
+
+    int estimatedBytes() {
+      return objects.isPresent()
+          ? toJson().length()
+          : FIXED_BYTES + lengthOf(method) + lengthOf(bucket) + lengthOf(key) + lengthOf(version);
+    }
+
+    private static int lengthOf(String field) {
+      return field == null ? 0 : field.length();
+    }
+
+    String toJson() {
+      return new String(ReplyJson.write(this), UTF_8);
+    }
+  }
+
   private final class Exchange {
     private final AccessRecord access = new AccessRecord();
     private final Instant time = Instant.now();
@@ -121,7 +159,9 @@ public final class ConnectionLog {
     }
 
     private ByteString afterHead(ByteString piece) {
-      String text = piece.decodeString(ISO_8859_1);
+      // The piece may include a large body.
+      String start = piece.take(USUAL_HEAD_BYTES).decodeString(ISO_8859_1);
+      String text = start.contains("\r\n\r\n") ? start : piece.decodeString(ISO_8859_1);
       String head = text.substring(0, text.indexOf("\r\n\r\n") + 4);
       status = Integer.parseInt(head.split(" ", 3)[1]);
       int at = head.lastIndexOf(LENGTH);
@@ -138,33 +178,35 @@ public final class ConnectionLog {
 
     /** Waits for the outcome, so that a client cannot hide a deletion by disconnecting. */
     void end(boolean isAborted) {
-      access.reply.thenAccept(reply -> log.add(format(reply, isAborted)));
+      access
+          .reply
+          .thenApply(reply -> toLine(reply, isAborted))
+          .thenAccept(line -> log.add(line.estimatedBytes(), line::toJson));
     }
 
-    private String format(HttpResponse reply, boolean isAborted) {
-      InetAddress client = log.proxies.client(peer, Objects.toString(access.forwardedFor, ""));
-      Map<String, Object> line = new LinkedHashMap<>();
-      line.put("time", time.toString());
-      line.put("request_id", access.id);
-      line.put("client", NetUtil.toAddressString(client));
-      line.put("token", access.token);
-      line.put("claimed_token", access.claimedToken);
-      line.put("method", encode(access.method));
-      line.put("operation", access.operation);
-      line.put("bucket", encode(access.bucket));
-      line.put("key", log.hasKeys ? encode(access.key) : null);
-      line.put("version", encode(access.version));
-      line.put("status", status < 200 ? reply.status().intValue() : status);
-      line.put("error", reply.getAttribute(AccessRecord.ERROR).orElse(null));
-      line.put("aborted", isAborted ? true : null);
-      line.put("bytes_in", access.bytesIn);
-      line.put("bytes_out", sent);
-      line.put("duration_us", (System.nanoTime() - begin) / 1000);
-      var batch = reply.getAttribute(AccessRecord.DELETIONS).filter(any -> log.hasKeys);
-      batch.ifPresent(
-          it -> line.put("objects", it.objects().stream().map(ConnectionLog::encode).toList()));
-      line.values().removeIf(Objects::isNull);
-      return new String(ReplyJson.write(line), UTF_8);
+    private Line toLine(HttpResponse reply, boolean isAborted) {
+      return new Line(
+          time,
+          access.id,
+          NetUtil.toAddressString(
+              access.forwardedFor == null ? peer : log.proxies.client(peer, access.forwardedFor)),
+          access.token,
+          access.claimedToken,
+          encode(access.method),
+          access.operation,
+          encode(access.bucket),
+          log.hasKeys ? encode(access.key) : null,
+          encode(access.version),
+          status < 200 ? reply.status().intValue() : status,
+          reply.getAttribute(AccessRecord.ERROR),
+          isAborted ? true : null,
+          access.bytesIn,
+          sent,
+          (System.nanoTime() - begin) / 1000,
+          reply
+              .getAttribute(AccessRecord.DELETIONS)
+              .filter(any -> log.hasKeys)
+              .map(it -> it.objects().stream().map(ConnectionLog::encode).toList()));
     }
   }
 }

@@ -53,11 +53,11 @@ final class AccessLogTest {
   void aFullQueueDropsLinesAndAFullFileIsRotated() throws InterruptedException {
     Path file = directory.resolve("log");
     AccessLog log = logTo(file);
-    log.add("x".repeat(AccessLog.MAX_QUEUED_BYTES));
-    log.add("dropped");
+    add(log, "x".repeat(AccessLog.MAX_QUEUED_BYTES));
+    add(log, "dropped");
     Runnable stop = log.start();
     await(() -> file.toFile().length() > 0);
-    log.add("next");
+    add(log, "next");
     stop.run();
     await(() -> file.toFile().length() == "next\n".length());
     assertThat(log.dropped.sum()).isEqualTo(1);
@@ -73,11 +73,11 @@ final class AccessLogTest {
     AccessLog log = logTo(file);
     Runnable stop = log.start();
     for (int lines : List.of(1, 2, 3)) {
-      log.add("lost");
+      add(log, "lost");
       await(() -> log.dropped.sum() == lines);
     }
     Files.delete(file);
-    log.add("kept");
+    add(log, "kept");
     stop.run();
     await(() -> file.toFile().length() > 0);
     assertThat(file).content().isEqualTo("\nkept\n");
@@ -147,5 +147,9 @@ final class AccessLogTest {
   void aWrongProxyIsNamed(String proxy) {
     assertThatThrownBy(() -> TrustedProxies.parse(List.of(proxy)))
         .hasMessageContaining("trusted-proxies: '" + proxy);
+  }
+
+  private static void add(AccessLog log, String line) {
+    log.add(line.length(), () -> line);
   }
 }
