@@ -49,6 +49,15 @@ public class FieldReader {
     return buffer.getLong();
   }
 
+  public final long varint() {
+    long value = 0;
+    for (int shift = 0, next = -1; next < 0; shift += 7) {
+      next = buffer.get();
+      value |= (next & 0x7fL) << shift;
+    }
+    return value;
+  }
+
   /** Reads a length, or a count of non-empty items. Fails if it exceeds the remaining bytes. */
   public final int length() {
     return checkLength(buffer.getInt());

@@ -78,6 +78,15 @@ public class FieldWriter {
     ensureCapacity(Long.BYTES).putLong(value);
   }
 
+  /** Writes 1 to 10 bytes of unsigned LEB128. */
+  public final void varint(long value) {
+    long rest = value;
+    for (; (rest >>> 7) != 0; rest >>>= 7) {
+      int8((int) rest | 0x80);
+    }
+    int8((int) rest);
+  }
+
   public final void bytes(byte[] bytes) {
     int32(bytes.length);
     raw(bytes);

@@ -10,7 +10,7 @@ import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -27,15 +27,10 @@ public final class ChunkStates {
     if (delta.records().isEmpty()
         || delta.records().get().stream()
             .anyMatch(it -> mayChangeAny(it, delta.after().cluster()))) {
-      ChunksImage before = delta.before().chunks();
       image
-          .byId()
-          .forEach(
-              (chunk, state) -> {
-                if (!state.equals(before.byId().get(chunk))) {
-                  notifyListeners(chunk);
-                }
-              });
+          .changedSince(delta.before().chunks())
+          .filter(chunk -> image.find(chunk).isPresent())
+          .forEach(this::notifyListeners);
     } else {
       delta.records().get().stream()
           .filter(ChunkRecord.class::isInstance)
@@ -69,7 +64,7 @@ public final class ChunkStates {
   }
 
   /** Returns an immutable snapshot, sorted by id. */
-  public NavigableMap<ChunkId, ChunkState> all() {
+  public Map<ChunkId, ChunkState> all() {
     return image.byId();
   }
 

@@ -52,8 +52,7 @@ final class ChunkAvailabilityTest {
             List.of(outOfSync),
             LogPosition.ORIGIN,
             false);
-    image =
-        MetadataImage.EMPTY.with(new ChunksImage(ChunksImage.EMPTY.byId().plus(INFO.id(), state)));
+    image = MetadataImage.EMPTY.with(ChunksImage.EMPTY.with(state));
     apply(new DomainRecord.AddChunk(INFO));
   }
 

@@ -31,7 +31,7 @@ final class HostMetadataTest {
                 0)
             .applyTo(MetadataImage.EMPTY, 1)
             .orElseThrow()
-            .with(new ChunksImage(ChunksImage.EMPTY.byId().plus(chunk, state)));
+            .with(ChunksImage.EMPTY.with(state));
     assertThat(HostMetadata.of(() -> image, null, null, 7).find(chunk)).contains(state);
     assertThat(HostMetadata.of(() -> image, null, null, 8).find(chunk)).isEmpty();
   }

@@ -4,36 +4,129 @@ import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.StoreId;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/** The chunks and partitions, from the start of their creation until they expire or are deleted. */
-public record ChunksImage(PSortedMap<ChunkId, ChunkState> byId) {
-  public static final ChunksImage EMPTY = new ChunksImage(TreePMap.empty());
+/**
+ * The chunks and partitions, from the start of their creation until they expire or are deleted.
+ * Their states stay encoded, in under 100 bytes each, and a change copies one page. Immutable.
+ */
+public final class ChunksImage {
+  public static final ChunksImage EMPTY = new ChunksImage(TreePMap.empty(), 0);
 
-  public Optional<ChunkState> find(ChunkId chunk) {
-    return Optional.ofNullable(byId.get(chunk));
+  /** By their first ids. Equal images may divide their chunks differently. */
+  private final PSortedMap<ChunkId, ChunkPage> pages;
+
+  private final long bytes;
+
+  private ChunksImage(PSortedMap<ChunkId, ChunkPage> pages, long bytes) {
+    this.pages = pages;
+    this.bytes = bytes;
   }
 
-  ChunksImage with(ChunkState chunk) {
-    return new ChunksImage(byId.plus(chunk.info().id(), chunk));
+  /** Takes the arrays of {@link #pages}, without copying or decoding them. */
+  public static ChunksImage ofPages(List<byte[]> pages) {
+    return EMPTY.plus(pages.stream().map(ChunkPage::new).toList());
+  }
+
+  /** Returns the encoded states, in arrays of usually up to 32 KiB, which must not be changed. */
+  public List<byte[]> pages() {
+    return pages.values().stream().map(it -> it.bytes).toList();
+  }
+
+  /** Returns the size of the {@link #pages}. */
+  public long bytes() {
+    return bytes;
+  }
+
+  public Optional<ChunkState> find(ChunkId chunk) {
+    return pageOf(chunk).flatMap(page -> page.find(chunk));
+  }
+
+  private Optional<ChunkPage> pageOf(ChunkId chunk) {
+    Map.Entry<ChunkId, ChunkPage> floor = pages.floorEntry(chunk);
+    return Optional.ofNullable(floor == null && !pages.isEmpty() ? pages.firstEntry() : floor)
+        .map(Map.Entry::getValue);
+  }
+
+  /** Returns a read-only view in the order of the ids, which decodes each state that it visits. */
+  public Map<ChunkId, ChunkState> byId() {
+    return new AbstractMap<>() {
+      @Override
+      public ChunkState get(Object chunk) {
+        return find((ChunkId) chunk).orElse(null);
+      }
+
+      @Override
+      public Set<Map.Entry<ChunkId, ChunkState>> entrySet() {
+        return new AbstractSet<>() {
+          @Override
+          public Iterator<Map.Entry<ChunkId, ChunkState>> iterator() {
+            return pages.values().stream().flatMap(page -> page.states().stream()).iterator();
+          }
+
+          @Override
+          public int size() {
+            return pages.values().stream().mapToInt(ChunkPage::size).sum();
+          }
+        };
+      }
+    };
+  }
+
+  /** Returns each chunk that was added, changed or removed once. Reads no page that is shared. */
+  public Stream<ChunkId> changedSince(ChunksImage before) {
+    return Stream.concat(
+        differencesFrom(before)
+            .filter(
+                it -> {
+                  Optional<ChunkState> old = before.find(it);
+                  return old.isEmpty() || !old.equals(find(it));
+                }),
+        before.differencesFrom(this).filter(it -> find(it).isEmpty()));
+  }
+
+  private Stream<ChunkId> differencesFrom(ChunksImage other) {
+    return pages.values().stream()
+        .flatMap(
+            page -> {
+              ChunkPage its = other.pageOf(page.first()).orElse(ChunkPage.EMPTY);
+              return Arrays.equals(page.bytes, its.bytes)
+                  ? Stream.empty()
+                  : page.differencesFrom(its);
+            });
+  }
+
+  /** Adds or replaces a state. */
+  public ChunksImage with(ChunkState chunk) {
+    ChunkId id = chunk.info().id();
+    Optional<ChunkPage> page = pageOf(id);
+    return page.map(this::minus).orElse(this).plus(page.orElse(ChunkPage.EMPTY).with(id, chunk));
   }
 
   ChunksImage without(List<ChunkId> chunks) {
-    return new ChunksImage(byId.minusAll(chunks));
+    Set<ChunkId> removed = new HashSet<>(chunks);
+    return rewrite(
+        chunks.stream().flatMap(it -> pageOf(it).stream()).distinct(),
+        states -> states.filter(it -> !removed.contains(it.getKey())));
   }
 
   /** Also finds the chunks that are still being created. */
   ChunksImage without(DomainName domain) {
-    return without(
-        byId.entrySet().stream()
-            .filter(it -> it.getValue().info().domain().equals(domain))
-            .map(Map.Entry::getKey)
-            .toList());
+    return rewrite(
+        pages.values().stream().filter(page -> page.mayHave(domain)),
+        states -> states.filter(it -> !it.getValue().info().domain().equals(domain)));
   }
 
   /**
@@ -74,10 +167,46 @@ public record ChunksImage(PSortedMap<ChunkId, ChunkState> byId) {
   }
 
   private ChunksImage map(UnaryOperator<ChunkState> change) {
-    PSortedMap<ChunkId, ChunkState> changed = byId;
-    for (Map.Entry<ChunkId, ChunkState> chunk : byId.entrySet()) {
-      changed = changed.plus(chunk.getKey(), change.apply(chunk.getValue()));
+    return rewrite(
+        pages.values().stream(),
+        states -> states.map(it -> Map.entry(it.getKey(), change.apply(it.getValue()))));
+  }
+
+  private ChunksImage rewrite(
+      Stream<ChunkPage> selected, UnaryOperator<Stream<Map.Entry<ChunkId, ChunkState>>> change) {
+    ChunksImage changed = this;
+    for (ChunkPage page : selected.toList()) {
+      changed =
+          changed.minus(page).plus(ChunkPage.of(change.apply(page.states().stream()).toList()));
     }
-    return new ChunksImage(changed);
+    return changed;
+  }
+
+  private ChunksImage minus(ChunkPage page) {
+    return new ChunksImage(pages.minus(page.first()), bytes - page.bytes.length);
+  }
+
+  private ChunksImage plus(List<ChunkPage> added) {
+    ChunksImage all = this;
+    for (ChunkPage page : added) {
+      all = new ChunksImage(all.pages.plus(page.first(), page), all.bytes + page.bytes.length);
+    }
+    return all;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other == this
+        || (other instanceof ChunksImage image && changedSince(image).findAny().isEmpty());
+  }
+
+  @Override
+  public int hashCode() {
+    return byId().size();
+  }
+
+  @Override
+  public String toString() {
+    return byId().toString();
   }
 }

@@ -21,6 +21,14 @@ public record MetadataImage(
           DomainsImage.EMPTY,
           ChunksImage.EMPTY);
 
+  /** Estimates the encoded size in bytes. */
+  public long bytes() {
+    long erased = erasures.domains().values().stream().mapToLong(it -> it.erasures().size()).sum();
+    return chunks.bytes()
+        + 128L * domains.byName().size()
+        + 32 * (domains.deletions().size() + erased);
+  }
+
   public MetadataImage with(ClusterImage changed) {
     return new MetadataImage(formatVersion, changed, tokens, erasures, domains, chunks);
   }

@@ -1,18 +1,18 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
-import dev.ringo.metadata.raft.RaftVoter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
 
-/** The newest image and the entries that led to it, in memory. It answers fetches. */
-final class CommittedLog implements RaftVoter.Machine {
+/** The newest image and the entries that led to it, in memory. */
+final class CommittedLog {
 
   /** An entry that was applied, with the outcome of each of its records. */
   record Applied(long offset, MetadataEntry entry, List<ProposalOutcome> outcomes) {
@@ -25,31 +25,26 @@ final class CommittedLog implements RaftVoter.Machine {
 
   private record Retained(MetadataPosition after, byte[] entry) {}
 
+  /** A stored frame that follows a snapshot. */
+  private record Appended(List<byte[]> entries) {}
+
+  private static final BinaryCodec<Appended> FRAMES = BinaryCodec.of(Appended.class);
+
+  /** The heap that a retained entry takes besides its bytes. */
+  private static final int ENTRY_OVERHEAD = 128;
+
   private final LogSettings settings;
-  private final long process;
-
-  /** The newest entries, by the offset that they follow. */
-  private final NavigableMap<Long, Retained> retained = new TreeMap<>();
-
-  private MetadataSnapshot current = MetadataSnapshot.NONE;
 
   /**
-   * The snapshot that members download. It stays the same while the entries after it are retained.
+   * The newest entries, by the offset that they follow. They take up to a quarter of the image's
+   * size, so that they outlast its download.
    */
-  private MetadataPosition offered = current.position();
+  private PSortedMap<Long, Retained> retained = TreePMap.empty();
 
-  private List<byte[]> offeredParts = List.of();
+  private long retainedBytes;
+  private MetadataSnapshot current = MetadataSnapshot.NONE;
 
-  private boolean hasReleasedKey;
-
-  /** Creates a log that only follows another. */
   CommittedLog(LogSettings settings) {
-    this(settings, 0);
-  }
-
-  /** Creates the state machine of the voter in a process. */
-  CommittedLog(LogSettings settings, long process) {
-    this.process = process;
     this.settings = settings;
   }
 
@@ -57,18 +52,20 @@ final class CommittedLog implements RaftVoter.Machine {
     return current;
   }
 
-  /**
-   * Whether a record since the last {@link #takeSnapshot} or {@link #reset} {@link
-   * MetadataRecord#releasesKey}.
-   */
-  boolean hasReleasedKey() {
-    return hasReleasedKey;
+  static byte[] frameOf(List<byte[]> entries) {
+    return FRAMES.encode(new Appended(entries));
   }
 
-  /** Returns the current state, which the caller stores in place of all earlier entries. */
-  MetadataSnapshot takeSnapshot() {
-    hasReleasedKey = false;
-    return current;
+  /** Applies the entries of a {@link #frameOf}. */
+  void replay(byte[] frame) {
+    FRAMES.read(frame).entries().forEach(this::append);
+  }
+
+  /** Becomes equal to another log, and shares its memory. */
+  void adopt(CommittedLog other) {
+    current = other.current;
+    retained = other.retained;
+    retainedBytes = other.retainedBytes;
   }
 
   Applied append(byte[] bytes) {
@@ -81,22 +78,25 @@ final class CommittedLog implements RaftVoter.Machine {
       Optional<MetadataImage> changed = record.applyTo(image, position.offset());
       outcomes.add(changed.isPresent() ? ProposalOutcome.APPLIED : ProposalOutcome.REJECTED);
       image = changed.orElse(image);
-      hasReleasedKey |= record.releasesKey();
     }
     current = current.after(entry, position, image);
-    retained.put(before.offset(), new Retained(before, bytes));
-    retained.remove(before.offset() - settings.snapshotInterval());
+    retained = retained.plus(before.offset(), new Retained(before, bytes));
+    retainedBytes += bytes.length + ENTRY_OVERHEAD;
+    while (retained.size() > settings.snapshotInterval() && retainedBytes > image.bytes() / 4) {
+      retainedBytes -= retained.firstEntry().getValue().entry().length + ENTRY_OVERHEAD;
+      retained = retained.minusFirstEntry();
+    }
     return new Applied(position.offset(), entry, outcomes);
   }
 
   void reset(MetadataSnapshot snapshot) {
     current = snapshot;
-    retained.clear();
-    hasReleasedKey = false;
+    retained = TreePMap.empty();
+    retainedBytes = 0;
   }
 
   /** Whether a position is in this log, and all entries after it are retained. */
-  private boolean continuesFrom(MetadataPosition position) {
+  boolean continuesFrom(MetadataPosition position) {
     Retained next = retained.get(position.offset());
     return position.equals(next == null ? current.position() : next.after());
   }
@@ -110,6 +110,13 @@ final class CommittedLog implements RaftVoter.Machine {
         && !continuesFrom(position);
   }
 
+  /** Whether another member's copy is an older state of this log. */
+  boolean isAheadOf(Sender other) {
+    return current.incarnation().equals(other.incarnation())
+        ? other.position().isBefore(current.position()) && !lacks(other.position())
+        : current.incarnation().continues(other.incarnation());
+  }
+
   /** Compares this log with another, at any distance. Only a longer one can be unknown. */
   Lineage.Match compare(Lineage other) {
     return other.end().offset() <= current.position().offset() && lacks(other.end())
@@ -117,50 +124,20 @@ final class CommittedLog implements RaftVoter.Machine {
         : current.lineage().compare(other);
   }
 
-  /** Returns what a member at another position needs next to reach the end of this log. */
-  LogMessage replyTo(MetadataPosition position, LogMessage.Fetch fetch) {
-    if (continuesFrom(position)) {
-      return new LogMessage.Entries(position, entriesAfter(position));
-    }
-    if (!continuesFrom(offered)) {
-      offered = current.position();
-      offeredParts = current.toParts(settings.messageBytes());
-    }
-    int part = offered.equals(fetch.snapshot()) ? fetch.part() : 0;
-    return new LogMessage.SnapshotPart(
-        position, offered, part, offeredParts.size(), offeredParts.get(part));
-  }
-
-  private List<byte[]> entriesAfter(MetadataPosition position) {
+  /**
+   * Returns the entries after a position that this log {@link #continuesFrom}, up to the one that
+   * reaches a size.
+   */
+  List<byte[]> entriesAfter(MetadataPosition position, long maxBytes) {
     List<byte[]> entries = new ArrayList<>();
-    int bytes = 0;
-    for (Retained next : retained.tailMap(position.offset()).values()) {
-      entries.add(next.entry());
-      bytes += next.entry().length;
-      if (bytes >= settings.messageBytes()) {
-        break;
-      }
+    long bytes = 0;
+    for (long offset = position.offset();
+        offset < current.position().offset() && bytes < maxBytes;
+        offset++) {
+      byte[] entry = retained.get(offset).entry();
+      entries.add(entry);
+      bytes += entry.length;
     }
     return entries;
-  }
-
-  @Override
-  public void apply(byte[] entry) {
-    append(entry);
-  }
-
-  @Override
-  public List<byte[]> snapshot() {
-    return takeSnapshot().toParts(settings.messageBytes());
-  }
-
-  @Override
-  public void restore(List<byte[]> snapshot) {
-    reset(MetadataSnapshot.fromParts(snapshot));
-  }
-
-  @Override
-  public byte[] firstEntryOf(int term) {
-    return MetadataEntry.CODEC.encode(MetadataEntry.firstOf(term, process));
   }
 }

@@ -28,6 +28,7 @@ final class Leadership {
 
   private final RaftVoter raft;
   private final CommittedLog log;
+  private final FetchServer fetches;
   private final Peers peers;
   private final BiConsumer<String, LogMessage> outbox;
   private final int term;
@@ -48,9 +49,15 @@ final class Leadership {
   private int handoverHeartbeats;
   private QuorumStatus status;
 
-  Leadership(RaftVoter raft, CommittedLog log, Peers peers, BiConsumer<String, LogMessage> outbox) {
+  Leadership(
+      RaftVoter raft,
+      CommittedLog log,
+      FetchServer fetches,
+      Peers peers,
+      BiConsumer<String, LogMessage> outbox) {
     this.raft = raft;
     this.log = log;
+    this.fetches = fetches;
     this.peers = peers;
     this.outbox = outbox;
     this.term = raft.term();
@@ -98,12 +105,16 @@ final class Leadership {
     if (from.position().equals(status.end())) {
       Peers.putBounded(waiting, from.address(), fetch);
     } else if (from.position().term() <= term) {
-      outbox.accept(from.address(), log.replyTo(from.position(), fetch));
+      reply(from.address(), from.position(), fetch);
     }
     VoterProgress voter = from.voter();
     if (!voter.isUnused() && !raft.isChangingVoters() && !status.voters().contains(voter.id())) {
       outbox.accept(from.address(), new LogMessage.Removed(voter.id(), term));
     }
+  }
+
+  private void reply(String address, MetadataPosition position, LogMessage.Fetch fetch) {
+    fetches.replyTo(log, position, fetch).ifPresent(it -> outbox.accept(address, it));
   }
 
   /** Appends an entry at most once, and only in the term that it names. */
@@ -171,7 +182,7 @@ final class Leadership {
     QuorumStatus before = status;
     status = new QuorumStatus(before.leader(), raft.voters(), log.current().position(), List.of());
     if (!status.end().equals(before.end())) {
-      waiting.forEach((address, fetch) -> outbox.accept(address, log.replyTo(before.end(), fetch)));
+      waiting.forEach((address, fetch) -> reply(address, before.end(), fetch));
       waiting.clear();
     } else if (!status.equals(before)) {
       waiting.keySet().forEach(address -> outbox.accept(address, heartbeat()));

@@ -36,7 +36,7 @@ record Lineage(List<MetadataPosition> segments, MetadataPosition end) {
         .orElse(offset == 0 ? Match.CONSISTENT : Match.UNKNOWN);
   }
 
-  private Optional<MetadataPosition> segmentAt(long offset) {
+  Optional<MetadataPosition> segmentAt(long offset) {
     for (int i = segments.size() - 1; i >= 0; i--) {
       if (segments.get(i).offset() <= offset) {
         return Optional.of(segments.get(i));

@@ -1,23 +1,17 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.format.codec.BinaryCodec;
-import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.storage.LogStorage;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Optional;
+import java.util.Queue;
 
 /**
  * A member's durable copy of the committed log, which it fetches like an observer in Kafka's KRaft
  * (KIP-595). Voters have one too, because Raft's own state does not tell what is committed. The
- * first frame is a snapshot, and the others are fetched entries. Entries are applied while they are
- * being saved: a majority of the voters has them already.
+ * first frames are a snapshot, and the others are fetched entries. Entries are applied while they
+ * are being saved: a majority of the voters has them already.
  */
 final class LocalCopy {
-
-  private static final BinaryCodec<Appended> CODEC = BinaryCodec.of(Appended.class);
-
-  private record Appended(List<byte[]> entries) {}
 
   private final LogStorage storage;
   private final LogSettings settings;
@@ -26,18 +20,24 @@ final class LocalCopy {
   /** The size of the frames after the snapshot. */
   private long entryBytes;
 
-  private final List<byte[]> downloaded = new ArrayList<>();
-  private MetadataPosition downloading = MetadataSnapshot.NONE.position();
+  private long snapshotOffset;
+
+  private final Queue<byte[]> downloaded = new ArrayDeque<>();
+  private long offer;
+  private String source = "";
   private long lastPartMillis;
 
   LocalCopy(LogStorage storage, LogSettings settings) {
     this.storage = storage;
     this.settings = settings;
     this.log = new CommittedLog(settings);
-    List<byte[]> frames = storage.read();
-    frames.stream().findFirst().map(MetadataSnapshot::decode).ifPresent(log::reset);
-    entryBytes = frames.stream().skip(1).mapToLong(frame -> frame.length).sum();
-    frames.stream().skip(1).map(CODEC::read).forEach(frame -> frame.entries().forEach(log::apply));
+    Queue<byte[]> frames = new ArrayDeque<>(storage.read());
+    if (!frames.isEmpty()) {
+      log.reset(MetadataSnapshot.take(frames));
+    }
+    snapshotOffset = current().position().offset();
+    entryBytes = frames.stream().mapToLong(frame -> frame.length).sum();
+    frames.forEach(log::replay);
   }
 
   MetadataSnapshot current() {
@@ -49,7 +49,7 @@ final class LocalCopy {
   }
 
   private void write(List<byte[]> entries) {
-    byte[] frame = CODEC.encode(new Appended(entries));
+    byte[] frame = CommittedLog.frameOf(entries);
     storage.append(frame);
     entryBytes += frame.length;
   }
@@ -59,17 +59,7 @@ final class LocalCopy {
   }
 
   LogMessage.Fetch nextFetch() {
-    return new LogMessage.Fetch(downloading, downloaded.size());
-  }
-
-  /** Answers a member whose copy is older. */
-  Optional<LogMessage> replyTo(Sender from, LogMessage.Fetch fetch) {
-    Incarnation own = current().incarnation();
-    boolean isOlder =
-        own.equals(from.incarnation())
-            ? from.position().isBefore(current().position()) && !log.lacks(from.position())
-            : own.continues(from.incarnation());
-    return isOlder ? Optional.of(log.replyTo(from.position(), fetch)) : Optional.empty();
+    return new LogMessage.Fetch(offer, downloaded.size());
   }
 
   /** Stores and applies entries, unless they answer an outdated fetch. */
@@ -80,46 +70,51 @@ final class LocalCopy {
     write(fetched.entries());
     List<CommittedLog.Applied> applied = fetched.entries().stream().map(log::append).toList();
     downloaded.clear();
-    if (entryBytes >= settings.snapshotBytes() || log.hasReleasedKey()) {
-      save(log.takeSnapshot());
+    if (settings.isSnapshotDue(entryBytes, current().image())
+        || current().keyReleasedAt() > snapshotOffset) {
+      save(current());
     }
     return applied;
   }
 
   /**
-   * Adds a part if it is the expected one, and installs the snapshot after the last. A stalled
+   * Adds parts if they are the expected ones, and installs the snapshot after the last. A stalled
    * download yields to another.
    */
-  boolean add(LogMessage.SnapshotPart part, long now) {
-    if (!part.replaces().equals(current().position())) {
+  boolean add(String from, LogMessage.SnapshotParts next, long now) {
+    if (!next.replaces().equals(current().position())) {
       return false;
     }
-    if (part.number() == 0
-        && (downloaded.isEmpty() || now - lastPartMillis > LogSettings.HEARTBEAT_MILLIS)) {
-      downloading = part.snapshot();
+    long patience = from.equals(source) ? LogSettings.HEARTBEAT_MILLIS : LogSettings.SILENCE_MILLIS;
+    if (next.first() == 0 && (downloaded.isEmpty() || now - lastPartMillis > patience)) {
+      offer = next.offer();
+      source = from;
       downloaded.clear();
     }
-    if (!part.snapshot().equals(downloading) || part.number() != downloaded.size()) {
+    if (next.offer() != offer || next.first() != downloaded.size()) {
       return false;
     }
-    downloaded.add(part.bytes());
+    downloaded.addAll(next.parts());
     lastPartMillis = now;
-    if (downloaded.size() == part.count()) {
-      install(MetadataSnapshot.fromParts(downloaded));
+    if (downloaded.size() == next.count()) {
+      install(MetadataSnapshot.take(downloaded));
     }
     return true;
   }
 
   void install(MetadataSnapshot snapshot) {
     save(snapshot);
-    // It may begin another incarnation, which the vote is about to follow.
-    storage.sync();
+    if (!snapshot.incarnation().equals(current().incarnation())) {
+      // The vote is about to follow.
+      storage.sync();
+    }
     log.reset(snapshot);
     downloaded.clear();
   }
 
   private void save(MetadataSnapshot snapshot) {
-    storage.replace(List.of(snapshot.encode()));
+    storage.replaceLazily(() -> snapshot.toParts(settings.messageBytes()));
+    snapshotOffset = snapshot.position().offset();
     entryBytes = 0;
   }
 }

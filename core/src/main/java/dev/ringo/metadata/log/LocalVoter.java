@@ -44,8 +44,8 @@ final class LocalVoter {
   private final BiConsumer<String, LogMessage> outbox;
   private final long process;
 
-  /** Raft's state machine. The member's own copy follows it as any other does. */
-  private final CommittedLog log;
+  private final FetchServer fetches;
+  private VoterMachine machine;
 
   private VoterState state;
   private Optional<RaftVoter> raft = Optional.empty();
@@ -53,45 +53,51 @@ final class LocalVoter {
   private Optional<Suspicion> suspicion = Optional.empty();
 
   LocalVoter(
-      LogHost host, LogSettings settings, Peers peers, BiConsumer<String, LogMessage> outbox) {
+      LogHost host,
+      LogSettings settings,
+      Peers peers,
+      FetchServer fetches,
+      BiConsumer<String, LogMessage> outbox) {
+    this.fetches = fetches;
     this.host = host;
     this.settings = settings;
     this.peers = peers;
     this.outbox = outbox;
     this.process = host.random();
-    this.log = new CommittedLog(settings, process);
-    VoterState.read(host.voterStorage()).ifPresentOrElse(this::use, () -> renew(Incarnation.NONE));
+    this.machine = new VoterMachine(settings, process);
+    VoterState.read(host.voterStorage(), machine)
+        .ifPresentOrElse(this::use, () -> renew(Incarnation.NONE));
   }
 
+  /**
+   * Raft starts in the next step, because an only voter at once applies an entry that is not saved
+   * yet.
+   */
   private void use(VoterState next) {
     state = next;
     raft = Optional.empty();
     leadership = Optional.empty();
-    log.reset(MetadataSnapshot.NONE);
-    if (!progress().isUnused()) {
-      start();
-    }
   }
 
   private RaftVoter start() {
     raft =
         Optional.of(
-            new RaftVoter(state, log, settings.snapshotInterval(), host::nowMillis, host.random()));
+            new RaftVoter(state, settings.snapshotInterval(), host::nowMillis, host.random()));
     return raft.get();
   }
 
   private void renew(Incarnation incarnation) {
-    use(VoterState.create(host.voterStorage(), new VoterId(host.random()), incarnation));
+    machine = new VoterMachine(settings, process);
+    use(VoterState.create(host.voterStorage(), machine, new VoterId(host.random()), incarnation));
   }
 
   /** Becomes the only voter of a new incarnation. */
   void bootstrap(MetadataSnapshot first) {
+    machine = new VoterMachine(settings, process);
+    machine.begin(first);
     use(
         VoterState.bootstrap(
-            host.voterStorage(),
-            first.incarnation(),
-            first.position().term(),
-            first.toParts(settings.messageBytes())));
+            host.voterStorage(), machine, first.incarnation(), first.position().term()));
   }
 
   /**
@@ -103,10 +109,21 @@ final class LocalVoter {
     if (state.incarnation().equals(copied)) {
       return;
     }
-    if (state.incarnation().continues(copied) && !state.snapshot().isEmpty()) {
-      copy.install(MetadataSnapshot.fromParts(state.snapshot()));
+    MetadataSnapshot own = machine.log().current();
+    if (state.incarnation().continues(copied) && own.incarnation().equals(state.incarnation())) {
+      copy.install(own);
     } else {
       renew(copied);
+    }
+  }
+
+  /** Gives the copy what a crash has cost it, before a recovery can rely on its end. */
+  void restoreTail(LocalCopy copy) {
+    MetadataSnapshot own = machine.log().current();
+    if (own.incarnation().equals(copy.current().incarnation())
+        && own.position().offset() > copy.current().position().offset()
+        && machine.log().compare(copy.current().lineage()) == Lineage.Match.CONSISTENT) {
+      copy.install(own);
     }
   }
 
@@ -116,6 +133,7 @@ final class LocalVoter {
 
   /** Returns all that this member knows to be committed. */
   CommittedLog committed(LocalCopy copy) {
+    CommittedLog log = machine.log();
     return log.current().position().offset() > copy.current().position().offset()
         ? log
         : copy.log();
@@ -130,7 +148,7 @@ final class LocalVoter {
    * position.
    */
   boolean needsEntriesAfter(MetadataPosition position) {
-    return log.hasReleasedKey() && !log.current().position().isBefore(position);
+    return machine.hasReleasedKey() && !machine.applied().isBefore(position);
   }
 
   void receive(VoterId to, byte[] packet) {
@@ -191,10 +209,11 @@ final class LocalVoter {
 
   /** Runs Raft's timers and a leader's duties. Afterwards the outbox may be sent. */
   void advance(LocalCopy copy, boolean isHeartbeatDue) {
-    if (raft.isEmpty()) {
+    if (raft.isEmpty() && progress().isUnused()) {
       return;
     }
-    RaftVoter running = raft.get();
+    machine.follow(copy.log());
+    RaftVoter running = raft.orElseGet(this::start);
     long now = host.nowMillis();
     suspicion
         .filter(it -> it.dueMillis() <= now && it.term() == running.term())
@@ -204,7 +223,8 @@ final class LocalVoter {
       running.retryFirstElection();
       leadership.ifPresent(Leadership::onHeartbeat);
     }
-    if (state.appendedBytes() >= settings.snapshotBytes() || log.hasReleasedKey()) {
+    if (settings.isSnapshotDue(state.appendedBytes(), machine.log().current().image())
+        || machine.hasReleasedKey()) {
       running.compact();
     }
     boolean mayReconfigure = flush(running, copy) || isHeartbeatDue;
@@ -212,21 +232,16 @@ final class LocalVoter {
       leadership.get().reconfigure(settings.replaceAfter(), isHeartbeatDue);
       flush(running, copy);
     }
-    if (running.isRemoved() || hasDivergedFrom(copy)) {
+    if (running.isRemoved() || machine.hasDivergedFrom(copy.log())) {
       renew(state.incarnation());
     } else if (isHeartbeatDue && leadership.filter(Leadership::mustResign).isPresent()) {
       use(state);
     }
   }
 
-  /** Raft matches entries by index and term, which a rolled-back leader uses a second time. */
-  private boolean hasDivergedFrom(LocalCopy copy) {
-    return copy.log().compare(log.current().lineage()) == Lineage.Match.DIVERGED;
-  }
-
   private boolean flush(RaftVoter running, LocalCopy copy) {
     List<RaftVoter.Outgoing> messages = running.flush();
-    if (hasDivergedFrom(copy)) {
+    if (machine.hasDivergedFrom(copy.log())) {
       return false;
     }
     for (RaftVoter.Outgoing message : messages) {
@@ -239,8 +254,8 @@ final class LocalVoter {
     leadership = leadership.filter(Leadership::isCurrent);
     if (leadership.isEmpty()
         && running.leader().equals(Optional.of(state.id()))
-        && log.current().position().term() == running.term()) {
-      leadership = Optional.of(new Leadership(running, log, peers, outbox));
+        && machine.applied().term() == running.term()) {
+      leadership = Optional.of(new Leadership(running, machine.log(), fetches, peers, outbox));
     }
     return leadership.map(Leadership::publish).orElse(false);
   }

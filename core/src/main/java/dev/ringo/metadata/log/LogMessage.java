@@ -39,7 +39,7 @@ sealed interface LogMessage {
    * a heartbeat.
    */
   @CodecTag(0)
-  record Fetch(MetadataPosition snapshot, int part) implements LogMessage {
+  record Fetch(long offer, int part) implements LogMessage {
     @Override
     public boolean crossesIncarnations() {
       return true;
@@ -61,10 +61,10 @@ sealed interface LogMessage {
     }
   }
 
-  /** A part of a snapshot, for the member whose copy ends at {@code replaces}. */
+  /** Consecutive parts of a snapshot, for the member whose copy ends at {@code replaces}. */
   @CodecTag(2)
-  record SnapshotPart(
-      MetadataPosition replaces, MetadataPosition snapshot, int number, int count, byte[] bytes)
+  record SnapshotParts(
+      MetadataPosition replaces, long offer, int first, int count, List<byte[]> parts)
       implements LogMessage {
     @Override
     public boolean crossesIncarnations() {
@@ -73,7 +73,7 @@ sealed interface LogMessage {
 
     @Override
     public void deliver(Sender from, MetadataReplica to) {
-      to.onSnapshotPart(from, this);
+      to.onSnapshotParts(from, this);
     }
   }
 

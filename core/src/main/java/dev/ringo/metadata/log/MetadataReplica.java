@@ -69,6 +69,7 @@ public final class MetadataReplica {
   private final Deque<Outgoing> outbox = new ArrayDeque<>();
   private final Peers peers;
   private final LocalCopy copy;
+  private final FetchServer fetches;
   private final LocalVoter voter;
   private final PendingRequests requests;
 
@@ -100,10 +101,12 @@ public final class MetadataReplica {
     this.registrar = registrar;
     this.peers = new Peers(host::nowMillis);
     this.copy = new LocalCopy(host.committedStorage(), settings);
-    this.voter = new LocalVoter(host, settings, peers, this::send);
+    this.fetches = new FetchServer(host, settings);
+    this.voter = new LocalVoter(host, settings, peers, fetches, this::send);
     this.requests = new PendingRequests(voter.progress().process(), settings.messageBytes());
     this.leaderHeardMillis = host.nowMillis();
     this.nextHeartbeatMillis = host.nowMillis();
+    voter.restoreTail(copy);
     onCopyChanged();
   }
 
@@ -311,6 +314,7 @@ public final class MetadataReplica {
     if (isHeartbeatDue) {
       nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
       checkLeader(now);
+      fetches.onHeartbeat();
       requests.expire(isInMinority ? Long.MAX_VALUE : now);
       dispute = dispute.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
       dispute.map(Dispute::reporter).ifPresent(this::fetchFrom);
@@ -584,7 +588,13 @@ public final class MetadataReplica {
     if (leadership().isPresent() && from.incarnation().equals(current().incarnation())) {
       leadership().get().onFetch(from, fetch);
     } else {
-      copy.replyTo(from, fetch).ifPresent(reply -> send(from.address(), reply));
+      // A voter may need more than any copy has, before it can help a new leader to commit.
+      CommittedLog log = voter.committed(copy);
+      if (log.isAheadOf(from)) {
+        fetches
+            .replyTo(log, from.position(), fetch)
+            .ifPresent(reply -> send(from.address(), reply));
+      }
       send(
           from.address(),
           new LogMessage.Redirect(
@@ -630,10 +640,10 @@ public final class MetadataReplica {
     }
   }
 
-  void onSnapshotPart(Sender from, LogMessage.SnapshotPart part) {
+  void onSnapshotParts(Sender from, LogMessage.SnapshotParts parts) {
     Incarnation before = current().incarnation();
-    if (copy.add(part, host.nowMillis())) {
-      if (current().position().equals(part.snapshot())) {
+    if (copy.add(from.address(), parts, host.nowMillis())) {
+      if (!current().position().equals(parts.replaces())) {
         onSnapshotInstalled(before);
       }
       fetchFrom(from.address());

@@ -1,36 +1,66 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.DomainsImage;
+import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.TokensImage;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.storage.MemoryLogStorage;
-import java.io.ByteArrayOutputStream;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.ring.ChunkId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
 
 /**
  * The image at a committed position. Immutable.
  *
  * @param segments where each segment of the {@link Lineage} begins. The first has all that release
  *     0.1.0 has appended
+ * @param keyReleasedAt the offset of the last entry that {@link MetadataRecord#releasesKey}, or 0
  */
 public record MetadataSnapshot(
     Incarnation incarnation,
     MetadataPosition position,
     MetadataImage image,
-    List<MetadataPosition> segments) {
+    List<MetadataPosition> segments,
+    long keyReleasedAt) {
 
   private static final MetadataPosition ORIGIN = new MetadataPosition(0, 0, 0);
 
   /** The state of a member without a log. */
   public static final MetadataSnapshot NONE =
-      new MetadataSnapshot(Incarnation.NONE, ORIGIN, MetadataImage.EMPTY, List.of(ORIGIN));
+      new MetadataSnapshot(Incarnation.NONE, ORIGIN, MetadataImage.EMPTY, List.of(ORIGIN), 0);
 
-  private static final BinaryCodec<MetadataSnapshot> CODEC = BinaryCodec.of(MetadataSnapshot.class);
+  private static final BinaryCodec<Head> HEADS = BinaryCodec.of(Head.class);
+  private static final BinaryCodec<Contents> CONTENTS = BinaryCodec.of(Contents.class);
+
+  /** The first part. Its marker is negative, unlike the count with which a {@link Head} begins. */
+  record Contents(int marker, int headParts, int pages) {}
+
+  /** All but the pages. Release 0.1.0 wrote one part with only this, up to {@code unpaged}. */
+  record Head(
+      Incarnation incarnation,
+      MetadataPosition position,
+      int formatVersion,
+      ClusterImage cluster,
+      TokensImage tokens,
+      ErasuresImage erasures,
+      DomainsImage domains,
+      PSortedMap<ChunkId, ChunkState> unpaged,
+      List<MetadataPosition> segments,
+      long keyReleasedAt) {}
 
   /** Returns the newest state in the frames of a {@link LogHost#committedStorage}. */
   public static MetadataSnapshot read(List<byte[]> frames) {
@@ -47,7 +77,8 @@ public record MetadataSnapshot(
   MetadataSnapshot nextIncarnation(VoterId founder, MetadataImage first) {
     byte[] id = BinaryCodec.of(VoterId.class).encode(founder);
     MetadataPosition start = position.after(position.term() + 1, id);
-    return new MetadataSnapshot(incarnation.next(founder), start, first, segmentsWith(start));
+    return new MetadataSnapshot(
+        incarnation.next(founder), start, first, segmentsWith(start), keyReleasedAt);
   }
 
   /**
@@ -58,7 +89,13 @@ public record MetadataSnapshot(
     boolean isResized = changed.cluster().stores().size() != cluster().stores().size();
     boolean beginsSegment = entry.namesLeader() || (isResized && segments.size() > 1);
     return new MetadataSnapshot(
-        incarnation, end, changed, beginsSegment ? segmentsWith(end) : segments);
+        incarnation,
+        end,
+        changed,
+        beginsSegment ? segmentsWith(end) : segments,
+        entry.records().stream().anyMatch(MetadataRecord::releasesKey)
+            ? end.offset()
+            : keyReleasedAt);
   }
 
   private List<MetadataPosition> segmentsWith(MetadataPosition start) {
@@ -69,28 +106,64 @@ public record MetadataSnapshot(
     return new Lineage(segments, position);
   }
 
-  byte[] encode() {
-    return CODEC.encode(this);
+  /** Returns the {@link Contents}, the slices of the {@link Head}, and the image's own pages. */
+  List<byte[]> toParts(int sliceBytes) {
+    byte[] head =
+        HEADS.encode(
+            new Head(
+                incarnation,
+                position,
+                image.formatVersion(),
+                image.cluster(),
+                image.tokens(),
+                image.erasures(),
+                image.domains(),
+                TreePMap.empty(),
+                segments,
+                keyReleasedAt));
+    List<byte[]> slices =
+        IntStream.iterate(0, from -> from < head.length, from -> from + sliceBytes)
+            .mapToObj(
+                from -> Arrays.copyOfRange(head, from, Math.min(head.length, from + sliceBytes)))
+            .toList();
+    List<byte[]> pages = image.chunks().pages();
+    byte[] contents = CONTENTS.encode(new Contents(-1, slices.size(), pages.size()));
+    return Stream.of(List.of(contents), slices, pages).flatMap(List::stream).toList();
   }
 
-  /** Also reads a snapshot of release 0.1.0, which ends before the number of segments. */
-  static MetadataSnapshot decode(byte[] bytes) {
-    MetadataSnapshot found = CODEC.read(Arrays.copyOf(bytes, bytes.length + Integer.BYTES));
-    return found.segments.isEmpty()
-        ? new MetadataSnapshot(found.incarnation, found.position, found.image, NONE.segments)
-        : found;
+  /** Removes the parts of one snapshot from a queue. */
+  static MetadataSnapshot take(Queue<byte[]> parts) {
+    Contents contents =
+        CONTENTS.read(parts.element()).marker() < 0
+            ? CONTENTS.read(parts.remove())
+            : new Contents(-1, 1, 0);
+    List<byte[]> slices = take(parts, contents.headParts());
+    // The defaults of the components that release 0.1.0 lacks.
+    slices.add(new byte[Integer.BYTES + Long.BYTES]);
+    Head head = HEADS.read(ByteArrays.concat(slices));
+    ChunksImage chunks = ChunksImage.ofPages(take(parts, contents.pages()));
+    for (ChunkState state : head.unpaged().values()) {
+      chunks = chunks.with(state);
+    }
+    return new MetadataSnapshot(
+        head.incarnation(),
+        head.position(),
+        new MetadataImage(
+            head.formatVersion(),
+            head.cluster(),
+            head.tokens(),
+            head.erasures(),
+            head.domains(),
+            chunks),
+        head.segments().isEmpty() ? NONE.segments : head.segments(),
+        head.keyReleasedAt());
   }
 
-  List<byte[]> toParts(int partBytes) {
-    byte[] all = encode();
-    return IntStream.iterate(0, from -> from < all.length, from -> from + partBytes)
-        .mapToObj(from -> Arrays.copyOfRange(all, from, Math.min(all.length, from + partBytes)))
-        .toList();
-  }
-
-  static MetadataSnapshot fromParts(List<byte[]> parts) {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    parts.forEach(all::writeBytes);
-    return decode(all.toByteArray());
+  private static List<byte[]> take(Queue<byte[]> parts, int count) {
+    List<byte[]> taken = new ArrayList<>();
+    while (taken.size() < count) {
+      taken.add(parts.remove());
+    }
+    return taken;
   }
 }

@@ -24,11 +24,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -52,10 +54,32 @@ public final class RaftVoter {
   public interface Machine {
     void apply(byte[] entry);
 
-    /** Returns the state in parts that each fit into a message, at least one. */
-    List<byte[]> snapshot();
+    /** Names the state after the applied entries in a few bytes. Raft never sends a state. */
+    byte[] snapshot();
 
-    void restore(List<byte[]> snapshot);
+    /** Whether this machine has obtained the state that another's snapshot names. */
+    boolean canRestore(byte[] snapshot);
+
+    void restore(byte[] snapshot);
+
+    /**
+     * Returns the changes since the last save; empty if {@link #saveAll} has to replace the file.
+     *
+     * @param appendedBytes the growth of the file since it was replaced
+     */
+    Optional<byte[]> saveChanges(long appendedBytes);
+
+    /** Returns the frames of the state, which another thread may encode. */
+    Supplier<List<byte[]>> saveAll();
+
+    /**
+     * Removes the frames of {@link #saveAll} from a queue.
+     *
+     * @param snapshot the one that they were saved with; empty in a file of release 0.1.0
+     */
+    void loadAll(Queue<byte[]> frames, Optional<byte[]> snapshot);
+
+    void loadChanges(byte[] changes);
 
     /** Returns the entry with which a leader begins its term. */
     byte[] firstEntryOf(int term);
@@ -87,8 +111,7 @@ public final class RaftVoter {
    * @param clock monotonic, in milliseconds
    * @param seed of the election timeouts
    */
-  public RaftVoter(
-      VoterState state, Machine machine, int snapshotInterval, LongSupplier clock, long seed) {
+  public RaftVoter(VoterState state, int snapshotInterval, LongSupplier clock, long seed) {
     this.state = state;
     this.random = new Random(seed);
     this.scheduler = new RaftScheduler(clock);
@@ -102,7 +125,7 @@ public final class RaftVoter {
             .setCommitCountToTakeSnapshot(snapshotInterval)
             .setTransferSnapshotsFromFollowersEnabled(false)
             .build();
-    Callbacks callbacks = new Callbacks(machine);
+    Callbacks callbacks = new Callbacks(state.machine);
     this.node =
         RaftNode.newBuilder()
             .setGroupId(RaftPackets.GROUP)
@@ -140,10 +163,17 @@ public final class RaftVoter {
       gate.pass(response, members.getMajorityQuorumSize()).forEach(node::handle);
     } else if (message instanceof PreVoteResponse && message.getTerm() > term() + 1) {
       adoptTermOf(message);
-    } else {
+    } else if (!isEarlySnapshot(message)) {
       node.handle(message);
     }
     scheduler.runDue();
+  }
+
+  /** The leader repeats it until the machine has the state. */
+  private boolean isEarlySnapshot(RaftMessage message) {
+    return message instanceof InstallSnapshotRequest request
+        && request.getSnapshotChunk() != null
+        && !state.machine.canRestore((byte[]) request.getSnapshotChunk().getOperation());
   }
 
   /**
@@ -355,12 +385,12 @@ public final class RaftVoter {
 
     @Override
     public void takeSnapshot(long index, Consumer<Object> parts) {
-      machine.snapshot().forEach(parts);
+      parts.accept(machine.snapshot());
     }
 
     @Override
     public void installSnapshot(long index, List<Object> parts) {
-      update(() -> machine.restore(parts.stream().map(byte[].class::cast).toList()));
+      update(() -> machine.restore((byte[]) parts.get(0)));
     }
 
     private void update(Runnable change) {

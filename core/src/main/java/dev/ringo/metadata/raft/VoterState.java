@@ -1,6 +1,8 @@
 package dev.ringo.metadata.raft;
 
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.format.codec.WireReader;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
@@ -12,11 +14,14 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A voter's durable Raft state. It buffers MicroRaft's writes, and {@link #save} stores all those
@@ -27,11 +32,18 @@ public final class VoterState implements RaftStore {
   private static final BinaryCodec<Update> CODEC = BinaryCodec.of(Update.class);
   private static final long UNCHANGED = Long.MAX_VALUE;
 
+  /** The suffix of a first frame with a snapshot. */
+  private static final long STATE_FOLLOWS = 1;
+
   private record Identity(VoterId id, Incarnation incarnation) {}
 
   private record HardState(boolean isVoting, int term, Optional<VoterId> votedFor) {}
 
-  /** One frame. Its entries replace those from an index on. Only a first frame has a snapshot. */
+  /**
+   * One frame. Its entries replace those from an index on. The machine's state follows a first
+   * frame with a snapshot, and a later one ends with the machine's changes. Release 0.1.0 had the
+   * state in the snapshot's parts instead.
+   */
   private record Update(
       Identity identity,
       long writes,
@@ -40,14 +52,12 @@ public final class VoterState implements RaftStore {
       long from,
       List<RaftEntry> entries) {}
 
+  final RaftVoter.Machine machine;
   private final LogStorage storage;
   private final Identity identity;
   private final NavigableMap<Long, RaftEntry> entries = new TreeMap<>();
 
-  /** The parts of incomplete snapshots, by index and number. */
-  private final NavigableMap<Long, Map<Integer, RaftSnapshot.Part>> incoming = new TreeMap<>();
-
-  private List<RaftSnapshot.Part> snapshot = List.of();
+  private Optional<RaftSnapshot.Part> snapshot = Optional.empty();
   private HardState state = new HardState(false, 0, Optional.empty());
   private HardState savedState = state;
   private boolean hasNewSnapshot;
@@ -56,18 +66,20 @@ public final class VoterState implements RaftStore {
   private long writesAtStart;
   private long writes;
 
-  private VoterState(LogStorage storage, Identity identity) {
+  private VoterState(LogStorage storage, RaftVoter.Machine machine, Identity identity) {
+    this.machine = machine;
     this.storage = storage;
     this.identity = identity;
   }
 
   /** Discards any stored state. The new voter is stored only once it takes part in Raft. */
-  public static VoterState create(LogStorage storage, VoterId id, Incarnation incarnation) {
+  public static VoterState create(
+      LogStorage storage, RaftVoter.Machine machine, VoterId id, Incarnation incarnation) {
     if (!storage.read().isEmpty()) {
       storage.replace(List.of());
       storage.sync();
     }
-    return new VoterState(storage, new Identity(id, incarnation));
+    return new VoterState(storage, machine, new Identity(id, incarnation));
   }
 
   /**
@@ -75,33 +87,57 @@ public final class VoterState implements RaftStore {
    * snapshot.
    */
   public static VoterState bootstrap(
-      LogStorage storage, Incarnation incarnation, int term, List<byte[]> parts) {
-    VoterState founder = new VoterState(storage, new Identity(incarnation.founder(), incarnation));
-    RaftSnapshot first = new RaftSnapshot(1, term, parts.size(), founder.initialVoters(), 0);
-    for (int number = 0; number < parts.size(); number++) {
-      founder.add(new RaftSnapshot.Part(first, number, parts.get(number)));
-    }
+      LogStorage storage, RaftVoter.Machine machine, Incarnation incarnation, int term) {
+    VoterState founder =
+        new VoterState(storage, machine, new Identity(incarnation.founder(), incarnation));
+    founder.add(
+        new RaftSnapshot.Part(
+            new RaftSnapshot(1, term, 1, founder.initialVoters(), 0), 0, machine.snapshot()));
     founder.state = new HardState(true, term, Optional.empty());
     founder.save();
     storage.sync();
     return founder;
   }
 
-  /** Returns the stored state, if there is one. */
-  public static Optional<VoterState> read(LogStorage storage) {
-    List<byte[]> frames = storage.read();
-    List<Update> updates = frames.stream().map(CODEC::read).toList();
-    if (updates.isEmpty()) {
+  /** Returns the stored state, if there is one, and loads the machine. */
+  public static Optional<VoterState> read(LogStorage storage, RaftVoter.Machine machine) {
+    Queue<byte[]> frames = new ArrayDeque<>(storage.read());
+    if (frames.isEmpty()) {
       return Optional.empty();
     }
-    VoterState found = new VoterState(storage, updates.get(0).identity());
-    found.snapshot = updates.get(0).snapshot();
-    updates.forEach(found::replay);
-    found.appendedBytes = frames.stream().skip(1).mapToLong(frame -> frame.length).sum();
+    WireReader in = WireReader.of(frames.remove());
+    Update first = CODEC.read(in);
+    VoterState found = new VoterState(storage, machine, first.identity());
+    found.replay(first);
+    if (in.suffix() == STATE_FOLLOWS) {
+      machine.loadAll(frames, found.snapshot.map(RaftSnapshot.Part::bytes));
+    } else if (found.snapshot.isPresent()) {
+      found.loadFirstRelease(first.snapshot());
+    }
+    for (byte[] frame : frames) {
+      WireReader next = WireReader.of(frame);
+      Update update = CODEC.read(next);
+      found.replay(update);
+      found.appendedBytes += frame.length;
+      if (!update.snapshot().isEmpty()) {
+        machine.loadChanges(next.raw());
+      }
+    }
     return Optional.of(found);
   }
 
+  private void loadFirstRelease(List<RaftSnapshot.Part> parts) {
+    byte[] whole = ByteArrays.concat(parts.stream().map(RaftSnapshot.Part::bytes).toList());
+    machine.loadAll(new ArrayDeque<>(List.of(whole)), Optional.empty());
+    RaftSnapshot old = parts.get(0).snapshot();
+    snapshot =
+        Optional.of(
+            new RaftSnapshot.Part(
+                RaftSnapshot.of(old.index(), old.term(), 1, old.view()), 0, machine.snapshot()));
+  }
+
   private void replay(Update update) {
+    snapshot = update.snapshot().stream().findFirst().or(() -> snapshot);
     entries.tailMap(update.from()).clear();
     update.entries().forEach(entry -> entries.put(entry.index(), entry));
     state = update.state();
@@ -112,12 +148,9 @@ public final class VoterState implements RaftStore {
 
   void save() {
     if (hasNewSnapshot) {
-      storage.replace(List.of(encode(snapshot, 0)));
-      appendedBytes = 0;
+      saveSnapshot();
     } else if (changedFrom != UNCHANGED || !state.equals(savedState)) {
-      byte[] frame = encode(List.of(), changedFrom);
-      storage.append(frame);
-      appendedBytes += frame.length;
+      append(CODEC.encode(update(List.of(), changedFrom)));
     } else {
       return;
     }
@@ -127,13 +160,30 @@ public final class VoterState implements RaftStore {
     changedFrom = UNCHANGED;
   }
 
-  private byte[] encode(List<RaftSnapshot.Part> parts, long from) {
-    return CODEC.encode(
-        new Update(
-            identity, writes + 1, state, parts, from, List.copyOf(entries.tailMap(from).values())));
+  private void saveSnapshot() {
+    Update update = update(snapshot.stream().toList(), 0);
+    Optional<byte[]> changes = machine.saveChanges(appendedBytes);
+    if (changes.isPresent()) {
+      append(ByteArrays.concat(List.of(CODEC.encode(update), changes.get())));
+    } else {
+      byte[] first = CODEC.encodeWithSuffix(update, STATE_FOLLOWS);
+      Supplier<List<byte[]>> all = machine.saveAll();
+      storage.replaceLazily(() -> Stream.concat(Stream.of(first), all.get().stream()).toList());
+      appendedBytes = 0;
+    }
   }
 
-  /** Returns the size of what was stored since the last snapshot. */
+  private void append(byte[] frame) {
+    storage.append(frame);
+    appendedBytes += frame.length;
+  }
+
+  private Update update(List<RaftSnapshot.Part> parts, long from) {
+    return new Update(
+        identity, writes + 1, state, parts, from, List.copyOf(entries.tailMap(from).values()));
+  }
+
+  /** Returns the size of what was stored since the file was replaced. */
   public long appendedBytes() {
     return appendedBytes;
   }
@@ -162,11 +212,6 @@ public final class VoterState implements RaftStore {
     storage.sync();
   }
 
-  /** Returns the parts of the last snapshot; none if the voter has not received the log yet. */
-  public List<byte[]> snapshot() {
-    return snapshot.stream().map(RaftSnapshot.Part::bytes).toList();
-  }
-
   /** Returns the term of the last entry, or 0. */
   public int lastTerm() {
     return termAt(Long.MAX_VALUE);
@@ -181,7 +226,7 @@ public final class VoterState implements RaftStore {
   }
 
   private Optional<RaftSnapshot> lastSnapshot() {
-    return snapshot.stream().findFirst().map(RaftSnapshot.Part::snapshot);
+    return snapshot.map(RaftSnapshot.Part::snapshot);
   }
 
   private VoterSet initialVoters() {
@@ -201,7 +246,7 @@ public final class VoterState implements RaftStore {
             .setTerm(state.term())
             .setVotedFor(state.votedFor().map(VoterEndpoint::new).orElse(null))
             .build(),
-        lastSnapshot().map(it -> it.toRaft(snapshot)).orElse(null),
+        snapshot.map(it -> it.snapshot().toRaft(List.of(it))).orElse(null),
         entries.values().stream().map(RaftEntry::toRaft).toList());
   }
 
@@ -244,20 +289,14 @@ public final class VoterState implements RaftStore {
   }
 
   private void add(RaftSnapshot.Part part) {
-    long index = part.snapshot().index();
-    Map<Integer, RaftSnapshot.Part> parts = incoming.computeIfAbsent(index, any -> new TreeMap<>());
-    parts.put(part.number(), part);
-    if (parts.size() == part.snapshot().parts()) {
-      snapshot = List.copyOf(parts.values());
-      hasNewSnapshot = true;
-      incoming.headMap(index, true).clear();
-      entries.headMap(index, true).clear();
-    }
+    snapshot = Optional.of(part);
+    hasNewSnapshot = true;
+    entries.headMap(part.snapshot().index(), true).clear();
   }
 
   @Override
   public void deleteSnapshotChunks(long index, int count) {
-    incoming.remove(index);
+    // A snapshot has one part, so none is ever incomplete.
   }
 
   @Override

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Writes to another storage in the background, in order and with group commit. A replacement
@@ -17,7 +18,7 @@ public final class AsyncLogStorage implements LogStorage {
   private final Executor disk;
   private final Object fileLock = new Object();
   private final List<byte[]> queued = new ArrayList<>();
-  private boolean isReplacement;
+  private Optional<Supplier<List<byte[]>>> replacement = Optional.empty();
   private boolean isScheduled;
   private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
   private long accepted;
@@ -47,10 +48,15 @@ public final class AsyncLogStorage implements LogStorage {
   }
 
   @Override
-  public synchronized void replace(List<byte[]> frames) {
+  public void replace(List<byte[]> frames) {
+    replaceLazily(() -> frames);
+  }
+
+  @Override
+  public synchronized void replaceLazily(Supplier<List<byte[]>> frames) {
     queued.clear();
-    isReplacement = true;
-    enqueue(frames);
+    replacement = Optional.of(frames);
+    enqueue(List.of());
   }
 
   private void enqueue(List<byte[]> frames) {
@@ -89,15 +95,17 @@ public final class AsyncLogStorage implements LogStorage {
 
   private synchronized Runnable takeBatch() {
     List<byte[]> frames = List.copyOf(queued);
-    Consumer<List<byte[]>> write = isReplacement ? file::replace : file::appendAll;
+    Optional<Supplier<List<byte[]>>> first = replacement;
     long end = accepted;
     CompletableFuture<Void> done = lastBatch;
     queued.clear();
-    isReplacement = false;
+    replacement = Optional.empty();
     isScheduled = false;
     return () -> {
       if (end > durable) {
-        write.accept(frames);
+        first.ifPresentOrElse(
+            it -> file.replace(Stream.concat(it.get().stream(), frames.stream()).toList()),
+            () -> file.appendAll(frames));
         durable = end;
         done.complete(null);
       }

@@ -3,6 +3,7 @@ package dev.ringo.metadata.storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * A sequence of frames. Each write is atomic, and durable unless it is {@link #pending}. After an
@@ -18,6 +19,11 @@ public interface LogStorage {
 
   /** Replaces all frames. */
   void replace(List<byte[]> frames);
+
+  /** Like {@link #replace}, but another thread may produce the frames. */
+  default void replaceLazily(Supplier<List<byte[]>> frames) {
+    replace(frames.get());
+  }
 
   /** Appends frames with one sync. A crash may keep only the first ones. */
   default void appendAll(List<byte[]> frames) {

@@ -13,6 +13,7 @@ import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +27,13 @@ final class CommittedLogTest {
           DiskState.synced(0),
           0);
 
-  private final CommittedLog log = new CommittedLog(LogSettings.DEFAULT, 1);
-  private final CommittedLog other = new CommittedLog(LogSettings.DEFAULT, 2);
+  private final CommittedLog log = new CommittedLog(LogSettings.DEFAULT);
+  private final CommittedLog other = new CommittedLog(LogSettings.DEFAULT);
 
   @Test
   void aLeaderThatIsRestoredWithinItsTermLacksALaterJoin() {
-    log.append(log.firstEntryOf(1));
-    other.restore(log.snapshot());
+    log.append(MetadataEntry.CODEC.encode(MetadataEntry.firstOf(1, 1)));
+    other.reset(MetadataSnapshot.take(new ArrayDeque<>(log.current().toParts(100))));
     append(other, JOIN);
 
     appendBeyondRetention();
@@ -47,9 +48,9 @@ final class CommittedLogTest {
     assertThat(log.current().segments())
         .as("whether a member replays them or has them in its snapshot")
         .isEqualTo(MetadataSnapshot.NONE.segments());
-    other.restore(log.snapshot());
+    other.reset(MetadataSnapshot.take(new ArrayDeque<>(log.current().toParts(100))));
 
-    log.append(log.firstEntryOf(2));
+    log.append(MetadataEntry.CODEC.encode(MetadataEntry.firstOf(2, 1)));
     appendBeyondRetention();
 
     assertThat(log.compare(other.current().lineage())).isEqualTo(CONSISTENT);

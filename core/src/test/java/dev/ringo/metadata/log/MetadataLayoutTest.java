@@ -30,7 +30,12 @@ final class MetadataLayoutTest {
 
   @Test
   void theLayoutIsTheRecordedOne() throws IOException {
-    List.of(MetadataRecord.class, MetadataEntry.class, MetadataSnapshot.class, Envelope.class)
+    List.of(
+            MetadataRecord.class,
+            MetadataEntry.class,
+            MetadataSnapshot.Contents.class,
+            MetadataSnapshot.Head.class,
+            Envelope.class)
         .forEach(this::visit);
     Path actual = Files.write(Path.of("target/metadata-layout.txt"), layout);
 

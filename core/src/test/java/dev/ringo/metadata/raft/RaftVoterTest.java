@@ -15,7 +15,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class RaftVoterTest {
@@ -40,12 +43,38 @@ final class RaftVoterTest {
     }
 
     @Override
-    public List<byte[]> snapshot() {
-      throw new AssertionError("the log is too short for a snapshot");
+    public byte[] snapshot() {
+      assertThat(terms).as("the log is too short for a second snapshot").isEmpty();
+      return new byte[0];
     }
 
     @Override
-    public void restore(List<byte[]> snapshot) {
+    public boolean canRestore(byte[] snapshot) {
+      return true;
+    }
+
+    @Override
+    public Optional<byte[]> saveChanges(long appendedBytes) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Supplier<List<byte[]>> saveAll() {
+      return List::of;
+    }
+
+    @Override
+    public void loadAll(Queue<byte[]> frames, Optional<byte[]> snapshot) {
+      throw new AssertionError("no voter restarts");
+    }
+
+    @Override
+    public void loadChanges(byte[] changes) {
+      throw new AssertionError("no voter restarts");
+    }
+
+    @Override
+    public void restore(byte[] snapshot) {
       terms.clear();
     }
 
@@ -56,11 +85,8 @@ final class RaftVoterTest {
   }
 
   private void start(VoterState state) {
-    applied.put(state.id(), new ArrayList<>());
-    voters.put(
-        state.id(),
-        new RaftVoter(
-            state, new Terms(applied.get(state.id())), 1000, () -> now, state.id().value()));
+    applied.put(state.id(), ((Terms) state.machine).terms());
+    voters.put(state.id(), new RaftVoter(state, 1000, () -> now, state.id().value()));
   }
 
   /** Runs some voters for 20 s. Messages to the others are lost. */
@@ -83,9 +109,9 @@ final class RaftVoterTest {
   }
 
   private void startWith(VoterId... followers) {
-    start(VoterState.bootstrap(new MemoryLogStorage(), CLUSTER, 1, List.of(new byte[0])));
+    start(VoterState.bootstrap(new MemoryLogStorage(), new Terms(new ArrayList<>()), CLUSTER, 1));
     for (VoterId id : followers) {
-      start(VoterState.create(new MemoryLogStorage(), id, CLUSTER));
+      start(VoterState.create(new MemoryLogStorage(), new Terms(new ArrayList<>()), id, CLUSTER));
       voters.get(A).change(new VoterChange(VoterChange.Kind.PROMOTE, id));
       run(List.copyOf(voters.keySet()), (to, message) -> true);
     }
@@ -95,7 +121,7 @@ final class RaftVoterTest {
   @Test
   void aLearnerCannotBlockTheElectionAfterAnUncommittedPromotion() {
     startWith(B, C);
-    start(VoterState.create(new MemoryLogStorage(), D, CLUSTER));
+    start(VoterState.create(new MemoryLogStorage(), new Terms(new ArrayList<>()), D, CLUSTER));
     voters.get(A).change(new VoterChange(VoterChange.Kind.ADD_LEARNER, D));
     run(List.of(A, B, C, D), (to, message) -> true);
     voters.get(A).change(new VoterChange(VoterChange.Kind.PROMOTE, D));
@@ -111,7 +137,7 @@ final class RaftVoterTest {
 
   @Test
   void anEntryThatCannotBeAppliedStopsTheVoter() {
-    start(VoterState.bootstrap(new MemoryLogStorage(), CLUSTER, 1, List.of(new byte[0])));
+    start(VoterState.bootstrap(new MemoryLogStorage(), new Terms(new ArrayList<>()), CLUSTER, 1));
     voters.get(A).append(new byte[0]);
     voters.get(A).append(new byte[] {99});
     assertThatThrownBy(voters.get(A)::flush).hasMessageContaining("could not be applied");

@@ -238,6 +238,11 @@ final class ClusterLogHost implements LogHost {
   }
 
   @Override
+  public void runInBackground(Runnable task) {
+    disk.execute(task);
+  }
+
+  @Override
   public LogStorage committedStorage() {
     copy = files.map(it -> it.committed(disk)).orElse(memory.committed);
     return copy;

@@ -58,7 +58,8 @@ final class MissingNodesLogTest {
             Incarnation.NONE,
             MetadataSnapshot.NONE.position(),
             image,
-            MetadataSnapshot.NONE.segments());
+            MetadataSnapshot.NONE.segments(),
+            0);
     missing.update(
         NOBODY,
         Set.of(),

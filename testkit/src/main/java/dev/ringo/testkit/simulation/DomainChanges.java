@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainRecord.AddChunk;
@@ -10,6 +11,8 @@ import dev.ringo.metadata.image.DomainsImage;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -27,6 +30,25 @@ final class DomainChanges {
   static CompletionStage<ProposalOutcome> propose(MetadataReplica replica, long random) {
     return replica.propose(
         recordFor(replica.current().image().domains(), random), Duration.ofSeconds(8));
+  }
+
+  /** Adds or changes the states of some chunks of another domain, and returns the last outcome. */
+  static CompletionStage<ProposalOutcome> placeChunks(
+      MetadataReplica replica, int from, int count) {
+    ChunkInfo first = new ChunkInfo(DomainName.of("large"), 0, 2, false, false, 1);
+    Duration timeout = Duration.ofMinutes(10);
+    Epoch epoch = new Epoch(replica.current().position().offset(), from);
+    List<ReplicaId> replicas =
+        replica.current().cluster().stores().stream()
+            .map(it -> new ReplicaId(it.store().node(), it.store().store(), from))
+            .toList();
+    CompletionStage<ProposalOutcome> last =
+        replica.propose(new CreateDomain(first, List.of()), timeout);
+    for (int number = from; number < from + count; number++) {
+      last =
+          replica.propose(new ChunkRecord.PlaceChunk(first.at(number), epoch, replicas), timeout);
+    }
+    return last;
   }
 
   private static DomainRecord recordFor(DomainsImage seen, long random) {

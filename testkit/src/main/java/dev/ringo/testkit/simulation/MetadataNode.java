@@ -17,7 +17,9 @@ import dev.ringo.ring.StoreId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,6 +36,10 @@ final class MetadataNode implements LogHost {
   /** What the release of the next process supports. */
   int maxFormatVersion = FormatVersion.LATEST;
 
+  /** How often either file was replaced. */
+  int rewrites;
+
+  private final Map<LogStorage, Integer> replaced = new HashMap<>();
   private final MetadataWorld world;
   private final String zone;
   private Optional<StoreId> store;
@@ -112,8 +118,8 @@ final class MetadataNode implements LogHost {
     pausedUntilMillis = 0;
     timerMillis = Long.MAX_VALUE;
     uid = random();
-    committedWriter = new AsyncLogStorage(new CrashingStorage(committed), this::writeLater);
-    votesWriter = new AsyncLogStorage(new CrashingStorage(votes), this::writeLater);
+    committedWriter = new AsyncLogStorage(new CrashingStorage(committed), this::runInBackground);
+    votesWriter = new AsyncLogStorage(new CrashingStorage(votes), this::runInBackground);
     clusterProcess =
         world.hasMembership ? Optional.of(new ClusterProcess(world, this, uid)) : Optional.empty();
     replica =
@@ -180,6 +186,11 @@ final class MetadataNode implements LogHost {
     log(file == votes ? "loses votes" : "loses committed entries");
     file.replace(frames);
     world.ledger.onDamage(this);
+  }
+
+  /** Returns the number of frames that a file got in its last replacement. */
+  int replacedFrames(LogStorage file) {
+    return replaced.getOrDefault(file, 1);
   }
 
   Directory directory() {
@@ -308,7 +319,8 @@ final class MetadataNode implements LogHost {
     return votesWriter;
   }
 
-  private void writeLater(Runnable write) {
+  @Override
+  public void runInBackground(Runnable write) {
     int before = crashes;
     world.timeline.schedule(
         backgroundMillis + world.random.nextInt(3),
@@ -363,7 +375,12 @@ final class MetadataNode implements LogHost {
 
     @Override
     public void replace(List<byte[]> frames) {
-      write(() -> file.replace(frames));
+      write(
+          () -> {
+            file.replace(frames);
+            replaced.put(file, frames.size());
+            rewrites++;
+          });
     }
 
     private void write(Runnable write) {

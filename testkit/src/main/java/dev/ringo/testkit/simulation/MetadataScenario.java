@@ -98,6 +98,12 @@ final class MetadataScenario {
       if (fault % 2 == 0) {
         any().run(replica -> DomainChanges.propose(replica, random.nextLong()));
       }
+      if (fault % 6 == 1) {
+        any()
+            .run(
+                replica ->
+                    DomainChanges.placeChunks(replica, random.nextInt(40), random.nextInt(20)));
+      }
       if (fault % 10 == 0) {
         any().run(world.ledger::enableTokens);
       }

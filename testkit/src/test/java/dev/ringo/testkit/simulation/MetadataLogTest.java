@@ -11,6 +11,7 @@ import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.metadata.log.MetadataSnapshot;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.PolicyChange;
@@ -357,7 +358,16 @@ final class MetadataLogTest {
     MetadataNode intact = world.nodes.get(2);
     List<byte[]> lagging = intact.committed.read();
     rollBackAfter(() -> commitBeyondRetention(intact));
+    long end = MetadataSnapshot.read(lagging).position().offset();
     intact.overwrite(intact.committed, lagging);
+    world.network.group(intact.number, 1);
+    intact.start();
+    assertThat(intact.replica().current().position().offset())
+        .as("the copy gets them back at the start")
+        .isGreaterThan(end);
+    world.runFor(100);
+    intact.crash();
+    world.network.group(intact.number, 0);
 
     assertIsRefusedUnchanged(intact);
   }

@@ -39,7 +39,10 @@ final class MetadataScenarioTest {
   @Tag("nightly")
   void aVoterThatForgetsItsLastWritesIsCaught() {
     Consumer<MetadataNode> lyingDisk =
-        node -> node.overwrite(node.votes, node.votes.read().stream().limit(2).toList());
+        node ->
+            node.overwrite(
+                node.votes,
+                node.votes.read().stream().limit(node.replacedFrames(node.votes) + 1L).toList());
     assertThat(
             failures(200, lyingDisk)
                 .filter(it -> it.contains("one history") || it.contains("one leader"))
