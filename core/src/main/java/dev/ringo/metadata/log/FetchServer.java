@@ -1,8 +1,11 @@
 package dev.ringo.metadata.log;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /** Answers fetches with entries, or else with the parts of a snapshot. */
 final class FetchServer {
@@ -14,26 +17,29 @@ final class FetchServer {
 
   private final LogHost host;
   private final LogSettings settings;
+  private final BiConsumer<String, LogMessage> outbox;
 
   /** It stays the same while the entries after it are retained. */
   private Optional<Offer> offered = Optional.empty();
 
   private long askedMillis;
 
-  FetchServer(LogHost host, LogSettings settings) {
+  /** The members that have asked while the offer was being encoded. */
+  private final Set<String> waiting = new LinkedHashSet<>();
+
+  FetchServer(LogHost host, LogSettings settings, BiConsumer<String, LogMessage> outbox) {
+    this.outbox = outbox;
     this.host = host;
     this.settings = settings;
   }
 
-  /**
-   * Returns what a member at a position needs next to reach the end of a log; empty while a large
-   * snapshot is being encoded.
-   */
-  Optional<LogMessage> replyTo(
-      CommittedLog log, MetadataPosition position, LogMessage.Fetch fetch) {
+  /** Sends what a member at a position needs next to reach the end of a log. */
+  void reply(String address, CommittedLog log, MetadataPosition position, LogMessage.Fetch fetch) {
     if (log.continuesFrom(position)) {
-      return Optional.of(
+      outbox.accept(
+          address,
           new LogMessage.Entries(position, log.entriesAfter(position, settings.messageBytes())));
+      return;
     }
     Offer offer =
         offered
@@ -42,7 +48,8 @@ final class FetchServer {
     offered = Optional.of(offer);
     askedMillis = host.nowMillis();
     if (!offer.parts().isDone()) {
-      return Optional.empty();
+      waiting.add(address);
+      return;
     }
     List<byte[]> parts = offer.parts().join();
     int first = offer.id() == fetch.offer() ? fetch.part() : 0;
@@ -50,7 +57,8 @@ final class FetchServer {
     for (int bytes = 0; end < parts.size() && bytes < 3 * settings.messageBytes(); end++) {
       bytes += parts.get(end).length;
     }
-    return Optional.of(
+    outbox.accept(
+        address,
         new LogMessage.SnapshotParts(
             position, offer.id(), first, parts.size(), parts.subList(first, end)));
   }
@@ -67,7 +75,12 @@ final class FetchServer {
             isSmall ? Runnable::run : host::runInBackground));
   }
 
-  void onHeartbeat() {
+  /** Call it after each background task, and at each heartbeat. */
+  void advance() {
+    if (offered.filter(it -> !it.parts().isDone()).isEmpty()) {
+      waiting.forEach(address -> outbox.accept(address, new LogMessage.SnapshotReady()));
+      waiting.clear();
+    }
     offered = offered.filter(any -> host.nowMillis() - askedMillis < IDLE_MILLIS);
   }
 }

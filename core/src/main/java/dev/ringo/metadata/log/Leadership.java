@@ -88,8 +88,11 @@ final class Leadership {
         new QuorumStatus(status.leader(), status.voters(), status.end(), running));
   }
 
+  /** The log may learn of a later term from the copy, before Raft does. */
   boolean isCurrent() {
-    return raft.term() == term && raft.leader().equals(Optional.of(status.leader()));
+    return log.current().position().term() == term
+        && raft.term() == term
+        && raft.leader().equals(Optional.of(status.leader()));
   }
 
   boolean mustResign() {
@@ -105,16 +108,12 @@ final class Leadership {
     if (from.position().equals(status.end())) {
       Peers.putBounded(waiting, from.address(), fetch);
     } else if (from.position().term() <= term) {
-      reply(from.address(), from.position(), fetch);
+      fetches.reply(from.address(), log, from.position(), fetch);
     }
     VoterProgress voter = from.voter();
     if (!voter.isUnused() && !raft.isChangingVoters() && !status.voters().contains(voter.id())) {
       outbox.accept(from.address(), new LogMessage.Removed(voter.id(), term));
     }
-  }
-
-  private void reply(String address, MetadataPosition position, LogMessage.Fetch fetch) {
-    fetches.replyTo(log, position, fetch).ifPresent(it -> outbox.accept(address, it));
   }
 
   /** Appends an entry at most once, and only in the term that it names. */
@@ -182,7 +181,7 @@ final class Leadership {
     QuorumStatus before = status;
     status = new QuorumStatus(before.leader(), raft.voters(), log.current().position(), List.of());
     if (!status.end().equals(before.end())) {
-      waiting.forEach((address, fetch) -> reply(address, before.end(), fetch));
+      waiting.forEach((address, fetch) -> fetches.reply(address, log, before.end(), fetch));
       waiting.clear();
     } else if (!status.equals(before)) {
       waiting.keySet().forEach(address -> outbox.accept(address, heartbeat()));

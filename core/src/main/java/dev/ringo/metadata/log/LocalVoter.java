@@ -123,7 +123,12 @@ final class LocalVoter {
     if (own.incarnation().equals(copy.current().incarnation())
         && own.position().offset() > copy.current().position().offset()
         && machine.log().compare(copy.current().lineage()) == Lineage.Match.CONSISTENT) {
-      copy.install(own);
+      MetadataPosition end = copy.current().position();
+      if (machine.log().continuesFrom(end)) {
+        copy.append(new LogMessage.Entries(end, machine.log().entriesAfter(end, Long.MAX_VALUE)));
+      } else {
+        copy.install(own);
+      }
     }
   }
 
@@ -254,7 +259,8 @@ final class LocalVoter {
     leadership = leadership.filter(Leadership::isCurrent);
     if (leadership.isEmpty()
         && running.leader().equals(Optional.of(state.id()))
-        && machine.applied().term() == running.term()) {
+        && machine.applied().term() == running.term()
+        && machine.applied().equals(machine.log().current().position())) {
       leadership = Optional.of(new Leadership(running, machine.log(), fetches, peers, outbox));
     }
     return leadership.map(Leadership::publish).orElse(false);

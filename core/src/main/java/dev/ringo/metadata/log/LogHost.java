@@ -59,7 +59,7 @@ public interface LogHost {
   /** Starts saving a checkpoint in the data directory. {@link #disk} has it once it is durable. */
   void saveCheckpoint(long offset);
 
-  /** Runs a task on another thread. */
+  /** Runs a task on another thread, and advances the replica afterwards. */
   void runInBackground(Runnable task);
 
   /** Returns the storage for the copy of the committed log. */

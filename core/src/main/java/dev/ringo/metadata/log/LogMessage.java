@@ -287,4 +287,18 @@ sealed interface LogMessage {
       to.leadership().ifPresent(leader -> leader.onConfirmed(request));
     }
   }
+
+  /** Asks for the repetition of a fetch that came while its snapshot was being encoded. */
+  @CodecTag(20)
+  record SnapshotReady() implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.fetchFrom(from.address());
+    }
+  }
 }

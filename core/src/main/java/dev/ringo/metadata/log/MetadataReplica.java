@@ -101,7 +101,7 @@ public final class MetadataReplica {
     this.registrar = registrar;
     this.peers = new Peers(host::nowMillis);
     this.copy = new LocalCopy(host.committedStorage(), settings);
-    this.fetches = new FetchServer(host, settings);
+    this.fetches = new FetchServer(host, settings, this::send);
     this.voter = new LocalVoter(host, settings, peers, fetches, this::send);
     this.requests = new PendingRequests(voter.progress().process(), settings.messageBytes());
     this.leaderHeardMillis = host.nowMillis();
@@ -314,7 +314,7 @@ public final class MetadataReplica {
     if (isHeartbeatDue) {
       nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
       checkLeader(now);
-      fetches.onHeartbeat();
+
       requests.expire(isInMinority ? Long.MAX_VALUE : now);
       dispute = dispute.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
       dispute.map(Dispute::reporter).ifPresent(this::fetchFrom);
@@ -368,6 +368,7 @@ public final class MetadataReplica {
 
   private void step(boolean isHeartbeatDue) {
     voter.advance(copy, isHeartbeatDue);
+    fetches.advance();
     requests.onPosition(current().position());
     int term = current().position().term();
     if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
@@ -429,7 +430,7 @@ public final class MetadataReplica {
     host.sendToFormer(to, encode(message));
   }
 
-  private void fetchFrom(String source) {
+  void fetchFrom(String source) {
     send(source, copy.nextFetch());
   }
 
@@ -591,9 +592,7 @@ public final class MetadataReplica {
       // A voter may need more than any copy has, before it can help a new leader to commit.
       CommittedLog log = voter.committed(copy);
       if (log.isAheadOf(from)) {
-        fetches
-            .replyTo(log, from.position(), fetch)
-            .ifPresent(reply -> send(from.address(), reply));
+        fetches.reply(from.address(), log, from.position(), fetch);
       }
       send(
           from.address(),

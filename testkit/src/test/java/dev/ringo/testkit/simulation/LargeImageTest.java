@@ -3,6 +3,9 @@ package dev.ringo.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.image.ChunksImage;
+import dev.ringo.metadata.image.DomainRecord;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,6 +57,12 @@ final class LargeImageTest {
 
   @Test
   void newVotersCatchUpUnderContinuingCommits() {
+    // Enough domains for the snapshot to be encoded in the background.
+    for (int i = 0; i < 600; i++) {
+      ChunkInfo domain = new ChunkInfo(DomainName.of("d" + i), 0, 2, false, false, i);
+      first.run(
+          replica -> replica.propose(new DomainRecord.CreateDomain(domain, List.of()), LIMIT));
+    }
     List<MetadataNode> added = List.of(world.add("", true), world.add("", true));
     added.forEach(node -> node.setBackgroundMillis(20));
     long end = world.timeline.now() + LIMIT.toMillis();
