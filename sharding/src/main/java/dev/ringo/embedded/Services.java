@@ -156,6 +156,7 @@ public final class Services implements Extension {
             catalog, member.clock(), requests, fences, OwnerSettings.defaultReplicas(ringo));
     HandOver handOver = new HandOver(member, local);
     ClusterStatus status = new ClusterStatus(member, handOver);
+    status.start();
     int maxErasures = new ConfigSection(ringo, "ringo").atLeastOne("erasure.max-records");
     Erasures erasures =
         new Erasures(member, status, changes, infos, nativeReads, fences, maxErasures);

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -91,6 +92,7 @@ public final class ReconcileScheduler {
 
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
   private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean hasBulkChange = new AtomicBoolean(true);
   private final Semaphore wakeUp = new Semaphore(0);
   private volatile Set<ChunkId> window = Set.of();
   private volatile ReconcileStats stats = new ReconcileStats(0, 0, 0);
@@ -99,6 +101,9 @@ public final class ReconcileScheduler {
   private final Map<DomainName, Set<ChunkId>> watched = new HashMap<>();
 
   private final Map<ChunkId, Optional<FirstReport>> suspects = new HashMap<>();
+
+  /** The chunks without a replica here that are suspect, or whose states list this node. */
+  private final Set<ChunkId> missing = new HashSet<>();
 
   /** The registered stores that have been members since this node started. */
   private final Set<StoreId> seen = new HashSet<>();
@@ -147,7 +152,10 @@ public final class ReconcileScheduler {
       Consumer<OwnerMessage.ForChunk> owners) {
     ReconcileScheduler scheduler = new ReconcileScheduler(member, local, search, settings, owners);
     scheduler.local.subscribe(scheduler::onChange);
-    scheduler.catalog.states().subscribe(scheduler::onChange);
+    scheduler
+        .catalog
+        .states()
+        .subscribe(scheduler::onChange, () -> scheduler.hasBulkChange.set(true));
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
     BackgroundTask.repeatWhenDue(
         member.system(),
@@ -185,6 +193,10 @@ public final class ReconcileScheduler {
             catalog.countsVersion(),
             view.isInMinority(),
             mayRebalance());
+    if (hasBulkChange.getAndSet(false)) {
+      examinedState = null;
+      catalog.states().all().forEach(this::addIfMissing);
+    }
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
     }
@@ -248,18 +260,16 @@ public final class ReconcileScheduler {
       changedChunks.remove(chunk);
       examine(chunk);
     }
-    catalog
-        .states()
-        .all()
-        .forEach(
-            (chunk, listed) -> {
-              if ((listedHere(listed).isPresent() || suspects.containsKey(chunk))
-                  && local.replicaOf(chunk).isEmpty()) {
-                examine(chunk);
-              }
-            });
+    List.copyOf(missing).forEach(this::examine);
     window.forEach(chunk -> queue.resetReports(chunk, now()));
     examinedState = state;
+  }
+
+  private void addIfMissing(ChunkId chunk, ChunkState state) {
+    if ((state.nodes().contains(self) || suspects.containsKey(chunk))
+        && local.replicaOf(chunk).isEmpty()) {
+      missing.add(chunk);
+    }
   }
 
   private void handleEvents() {
@@ -286,9 +296,8 @@ public final class ReconcileScheduler {
     // The state is read first, because a replica has all entries before it is listed.
     Optional<ChunkState> state = catalog.states().find(chunk);
     Optional<PublishedReplica> replica = local.replicaOf(chunk);
-    if (state.isEmpty()) {
-      suspects.remove(chunk);
-    }
+    missing.remove(chunk);
+    state.ifPresentOrElse(it -> addIfMissing(chunk, it), () -> suspects.remove(chunk));
     state
         .flatMap(rule::nextTimeout)
         .ifPresent(

@@ -1,18 +1,15 @@
 package dev.ringo.metadata;
 
-import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.DomainImage;
-import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainsImage;
 import dev.ringo.metadata.image.MetadataDelta;
-import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,16 +20,21 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The domains in this member's metadata image, with an index by chunk. Thread-safe. */
+/** The domains in this member's metadata image. Thread-safe. */
 class CatalogView {
 
   private final AtomicLong countsVersion = new AtomicLong();
-  private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
-  private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
+
+  /** The chunks that were listed without a state, as after a recovery. Some may have one by now. */
+  private final Map<ChunkId, ChunkInfo> stateless = new ConcurrentHashMap<>();
+
+  private final Map<String, DomainName> bucketsByName = new ConcurrentSkipListMap<>();
+  private final ChunkCounts chunkCounts = new ChunkCounts();
   private final List<Consumer<DomainName>> domainListeners = new CopyOnWriteArrayList<>();
   private final Map<String, DomainName> publicByName = new ConcurrentSkipListMap<>();
   private final Set<DomainName> withQuotas = ConcurrentHashMap.newKeySet();
@@ -41,15 +43,31 @@ class CatalogView {
 
   synchronized void apply(MetadataDelta delta) {
     DomainsImage before = domains;
+    ChunksImage chunks = delta.after().chunks();
+    boolean isSnapshot = delta.records().isEmpty();
+    chunkCounts.apply(delta);
     domains = delta.after().domains();
-    delta
-        .records()
-        .map(records -> records.stream().flatMap(record -> namesIn(record, delta)))
-        .orElseGet(() -> Stream.concat(namesIn(before), namesIn(domains)))
+    boolean isFirst = isSnapshot && states.image().bytes() == 0;
+    // One pass over the states is much faster than a search for each.
+    Map<DomainName, Long> withState = isFirst ? countListed(chunks) : Map.of();
+    (isSnapshot ? Stream.concat(namesIn(before), namesIn(domains)) : delta.namesInRecords())
         .distinct()
-        .forEach(name -> update(name, before, delta.records().isEmpty()));
-
-    if (delta.records().isEmpty()) {
+        .forEach(
+            name -> {
+              domains.find(current(name)).stream()
+                  .filter(it -> withState.getOrDefault(it.name(), 0L) < it.liveChunks())
+                  .flatMap(it -> chunksOnlyIn(it, before.find(it.name())))
+                  .forEach(chunk -> indexIfStateless(chunk, chunks));
+              update(name, before, isSnapshot);
+            });
+    if (isSnapshot && !isFirst) {
+      // Only a recovery takes the state from a chunk that stays listed.
+      chunks
+          .changedSince(states.image())
+          .flatMap(chunk -> states.find(chunk).stream())
+          .forEach(old -> indexIfStateless(old.info(), chunks));
+    }
+    if (isSnapshot) {
       countsVersion.incrementAndGet();
     }
     states.apply(delta);
@@ -59,24 +77,8 @@ class CatalogView {
     return states;
   }
 
-  /**
-   * Returns the domain that a record may have changed. A chunk's record can add the chunk to it.
-   */
-  private static Stream<DomainName> namesIn(MetadataRecord record, MetadataDelta delta) {
-    if (record instanceof ChunkRecord changed) {
-      return delta.after().chunks().find(changed.chunk()).stream()
-          .map(it -> it.info().domain().baseName())
-          .filter(
-              name ->
-                  !delta
-                      .before()
-                      .domains()
-                      .holderOf(name)
-                      .equals(delta.after().domains().holderOf(name)));
-    }
-    return record instanceof DomainRecord changed
-        ? Stream.of(changed.domain().baseName())
-        : Stream.empty();
+  public ChunkCounts chunkCounts() {
+    return chunkCounts;
   }
 
   private static Stream<DomainName> namesIn(DomainsImage image) {
@@ -89,6 +91,11 @@ class CatalogView {
    * span any number of them, so it skips those that neither image has.
    */
   private void update(DomainName name, DomainsImage before, boolean isSnapshot) {
+    if (policy(current(name)).marksBucket()) {
+      bucketsByName.put(name.latin1(), current(name));
+    } else {
+      bucketsByName.remove(name.latin1());
+    }
     if (policy(current(name)).bucket().rules().grants().isEmpty()) {
       publicByName.remove(name.latin1());
     } else {
@@ -104,9 +111,12 @@ class CatalogView {
       DomainName internalName = name.after(generation);
       Optional<DomainImage> old = before.find(internalName);
       Optional<DomainImage> updated = domains.find(internalName);
-      old.ifPresent(it -> chunksOnlyIn(it, updated).forEach(this::unlist));
-      updated.ifPresent(it -> chunksOnlyIn(it, old).forEach(chunk -> list(chunk, internalName)));
-      if (!before.policy(internalName).replicas().equals(counts(internalName))) {
+      boolean isGone = old.isPresent() && updated.isEmpty();
+      if (isGone) {
+        stateless.values().removeIf(chunk -> chunk.domain().equals(internalName));
+      }
+      if ((isGone && !isDeleted(internalName))
+          || !before.policy(internalName).replicas().equals(counts(internalName))) {
         countsVersion.incrementAndGet();
       }
       if (updated.filter(it -> it.policy().bucket().quota().isPresent()).isPresent()) {
@@ -119,7 +129,7 @@ class CatalogView {
   }
 
   /** Does not visit the range of chunks that both have. */
-  private static Stream<ChunkId> chunksOnlyIn(DomainImage domain, Optional<DomainImage> other) {
+  private static Stream<ChunkInfo> chunksOnlyIn(DomainImage domain, Optional<DomainImage> other) {
     RetentionPolicy policy = domain.policy();
     return other
         .filter(it -> it.first().equals(domain.first()))
@@ -131,17 +141,20 @@ class CatalogView {
                         .filter(it.policy()::isExpired),
                     policy.live(it.chunks(), domain.chunks())))
         .orElseGet(() -> policy.live(0, domain.chunks()))
-        .mapToObj(number -> domain.first().at(number).id());
+        .mapToObj(domain.first()::at);
   }
 
-  private void list(ChunkId chunk, DomainName domain) {
-    byChunk.put(chunk, domain);
-    chunkListeners.forEach(listener -> listener.accept(chunk));
+  private Map<DomainName, Long> countListed(ChunksImage chunks) {
+    return chunks.byId().values().stream()
+        .map(ChunkState::info)
+        .filter(domains::lists)
+        .collect(Collectors.groupingBy(ChunkInfo::domain, Collectors.counting()));
   }
 
-  private void unlist(ChunkId chunk) {
-    byChunk.remove(chunk);
-    chunkListeners.forEach(listener -> listener.accept(chunk));
+  private void indexIfStateless(ChunkInfo chunk, ChunksImage chunks) {
+    if (chunks.find(chunk.id()).isEmpty() && domains.lists(chunk)) {
+      stateless.put(chunk.id(), chunk);
+    }
   }
 
   /**
@@ -150,15 +163,6 @@ class CatalogView {
    */
   public void subscribe(Consumer<DomainName> listener) {
     domainListeners.add(listener);
-  }
-
-  /**
-   * Calls a listener for each of the {@link #chunks}, and then for each chunk that is added to them
-   * or removed. The listener must not block.
-   */
-  public synchronized void subscribeToChunks(Consumer<ChunkId> listener) {
-    chunkListeners.add(listener);
-    byChunk.keySet().forEach(listener);
   }
 
   public DomainsImage image() {
@@ -180,8 +184,8 @@ class CatalogView {
   }
 
   /**
-   * Returns a number that increases after any {@link #changedCount} has changed, or the whole image
-   * was replaced.
+   * Returns a number that increases after any {@link #changedCount} has changed, or a domain or the
+   * whole image was replaced.
    */
   public long countsVersion() {
     return countsVersion.get();
@@ -212,12 +216,12 @@ class CatalogView {
 
   /** Finds the domain of a chunk. */
   public Optional<CatalogEntry> findByChunk(ChunkId chunk) {
-    return Optional.ofNullable(byChunk.get(chunk)).flatMap(this::find);
-  }
-
-  /** Returns the chunks of all domains, as a view that follows changes. */
-  public Set<ChunkId> chunks() {
-    return Collections.unmodifiableSet(byChunk.keySet());
+    return states
+        .find(chunk)
+        .map(ChunkState::info)
+        .or(() -> Optional.ofNullable(stateless.get(chunk)))
+        .filter(domains::lists)
+        .flatMap(it -> find(it.domain()));
   }
 
   /** Returns domains after a name, in the order of the names. */
@@ -231,6 +235,11 @@ class CatalogView {
         .limit(max)
         .map(CatalogEntry::of)
         .toList();
+  }
+
+  /** Returns the internal names of the buckets, in the order of their names. */
+  public Stream<DomainName> buckets() {
+    return bucketsByName.values().stream();
   }
 
   /** Returns the internal names of the domains that have a quota. */

@@ -17,7 +17,12 @@ import java.util.function.Consumer;
 
 /** The replicas of all chunks in this member's metadata image. Thread-safe. */
 public final class ChunkStates {
-  private final List<Consumer<ChunkId>> listeners = new CopyOnWriteArrayList<>();
+  /** The most changes of one snapshot or record that are announced one by one. */
+  static final int MAX_ANNOUNCED = 1000;
+
+  private record Listener(Consumer<ChunkId> onChange, Runnable onBulkChange) {}
+
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile ChunksImage image = ChunksImage.EMPTY;
 
   ChunkStates() {}
@@ -27,10 +32,15 @@ public final class ChunkStates {
     if (delta.records().isEmpty()
         || delta.records().get().stream()
             .anyMatch(it -> mayChangeAny(it, delta.after().cluster()))) {
-      image
-          .changedSince(delta.before().chunks())
-          .filter(chunk -> image.find(chunk).isPresent())
-          .forEach(this::notifyListeners);
+      List<ChunkId> changed =
+          image.changedSince(delta.before().chunks()).limit(MAX_ANNOUNCED + 1).toList();
+      if (changed.size() > MAX_ANNOUNCED) {
+        listeners.forEach(it -> it.onBulkChange.run());
+      } else {
+        changed.stream()
+            .filter(chunk -> image.find(chunk).isPresent())
+            .forEach(this::notifyListeners);
+      }
     } else {
       delta.records().get().stream()
           .filter(ChunkRecord.class::isInstance)
@@ -47,7 +57,11 @@ public final class ChunkStates {
   }
 
   private void notifyListeners(ChunkId chunk) {
-    listeners.forEach(listener -> listener.accept(chunk));
+    listeners.forEach(it -> it.onChange.accept(chunk));
+  }
+
+  public ChunksImage image() {
+    return image;
   }
 
   /**
@@ -69,10 +83,12 @@ public final class ChunkStates {
   }
 
   /**
-   * Calls a listener after a state was added or changed, but not after its removal. The listener
-   * must not block.
+   * Adds listeners, which must not block.
+   *
+   * @param onChange is called after a state was added or changed, but not after its removal
+   * @param onBulkChange is called instead if many have changed at once, as with a snapshot
    */
-  public void subscribe(Consumer<ChunkId> listener) {
-    listeners.add(listener);
+  public void subscribe(Consumer<ChunkId> onChange, Runnable onBulkChange) {
+    listeners.add(new Listener(onChange, onBulkChange));
   }
 }

@@ -1,7 +1,8 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.metadata.ChunkCounts;
+import dev.ringo.metadata.ChunkCounts.Placement;
 import dev.ringo.metadata.image.ChunkRecord;
-import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainsImage;
 import dev.ringo.metadata.image.MetadataImage;
@@ -14,14 +15,16 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells from the metadata image which chunks are under-replicated or offline. Pure and immutable.
+ * Tells from the metadata image which chunks are under-replicated or offline. Immutable.
  *
  * @param stores the reachable stores, each with its discrepancies
  * @param nodes the number of nodes on the ring
@@ -29,11 +32,7 @@ import java.util.stream.Stream;
  *     enough
  */
 public record ChunkAvailability(
-    DomainsImage domains,
-    ChunksImage states,
-    Map<StoreId, Map<ChunkId, Kind>> stores,
-    int nodes,
-    boolean isSingleNode) {
+    Map<StoreId, Map<ChunkId, Kind>> stores, int nodes, boolean isSingleNode) {
 
   /**
    * The totals over the chunks of all domains and tables. See {@link ClusterHealth} for the counts.
@@ -52,32 +51,66 @@ public record ChunkAvailability(
       List<StoreId> awaited) {}
 
   /**
-   * One chunk.
+   * The condition of a chunk.
    *
-   * @param survivors the listed replicas that are readable on reachable stores
+   * @param survivors the reachable stores whose listed replicas are readable
    * @param complete the number of those that an owner could continue from
-   * @param verified the number of those that are in sync, and have no discrepancy
-   * @param hasUnreadable whether an unclean election would wait for a replica that never answers
    */
-  private record Chunk(
-      ChunkId id,
-      ChunkState state,
-      List<ReplicaId> survivors,
-      long complete,
-      long verified,
+  private record Condition(
+      List<StoreId> survivors,
+      int complete,
       List<StoreId> awaited,
-      boolean hasUnreadable,
-      int target) {
-    boolean isOffline() {
-      return complete == 0
-          && (state.status() == ChunkState.Status.ACTIVE
-              || survivors.isEmpty()
-              || !awaited.isEmpty()
-              || hasUnreadable);
+      int target,
+      boolean isOffline,
+      boolean isIncomplete) {}
+
+  /** Numbers of chunks. Adding a negative number takes chunks back. */
+  private static final class Sums {
+    final Map<Integer, Long> targets = new HashMap<>();
+    final Map<DomainName, Long> offline = new HashMap<>();
+    final Map<StoreId, Long> awaited = new HashMap<>();
+    long present;
+    long missing;
+    long incomplete;
+    long unavailable;
+    long lone;
+
+    void add(Condition condition, long chunks) {
+      if (condition.isOffline) {
+        condition.awaited.forEach(store -> awaited.merge(store, chunks, Long::sum));
+      }
+      if (condition.survivors.isEmpty()) {
+        missing += chunks;
+      } else {
+        targets.merge(condition.target, chunks, Long::sum);
+        present += chunks;
+        incomplete += condition.isIncomplete ? chunks : 0;
+        unavailable += condition.isOffline ? chunks : 0;
+        lone += (condition.complete == 1 && condition.target > 1) ? chunks : 0;
+      }
     }
 
-    boolean isIncomplete() {
-      return verified < Math.max(target, state.replicas().size());
+    void addOffline(DomainName domain, long chunks) {
+      offline.merge(domain, chunks, Long::sum);
+    }
+
+    Totals toTotals(DomainsImage domains) {
+      return new Totals(
+          keysOf(targets).reduce(0, Math::max),
+          present,
+          missing,
+          incomplete,
+          unavailable,
+          lone,
+          keysOf(offline)
+              .sorted(Comparator.comparing(name -> name.baseName().latin1()))
+              .map(name -> domains.find(name).orElseThrow().first())
+              .toList(),
+          keysOf(awaited).sorted().toList());
+    }
+
+    private static <K> Stream<K> keysOf(Map<K, Long> counts) {
+      return counts.keySet().stream().filter(key -> counts.get(key) > 0);
     }
   }
 
@@ -96,123 +129,129 @@ public record ChunkAvailability(
           && (member.onRing() || member.health().isPresent())) {
         reachable.put(
             new StoreId(node, stores.get(node)),
-            byChunk(
-                member.health().map(NodeHealth::discrepancies).orElse(List.of()), image.chunks()));
+            member.health().map(NodeHealth::discrepancies).orElse(List.of()).stream()
+                .collect(Collectors.toMap(Discrepancy::chunk, Discrepancy::kind)));
       }
     }
     return new ChunkAvailability(
-        image.domains(),
-        image.chunks(),
         reachable,
         (int) members.stream().filter(ClusterHealth.MemberReport::onRing).count(),
         image.cluster().stores().size() == 1 && image.cluster().forgottenStores().isEmpty());
   }
 
-  /** A report that may be truncated vouches for no replica. */
-  static Map<ChunkId, Kind> byChunk(List<Discrepancy> reported, ChunksImage chunks) {
-    Map<ChunkId, Kind> kinds = new HashMap<>();
-    if (reported.size() >= NodeHealth.MAX_DISCREPANCIES) {
-      chunks.byId().keySet().forEach(chunk -> kinds.put(chunk, Kind.UNVERIFIED));
+  /**
+   * Updates the counts, and judges each placement once, and each chunk with a discrepancy. Blocks
+   * while they are updated.
+   */
+  public Totals totals(ChunkCounts counts) {
+    Sums sums = new Sums();
+    MetadataImage image;
+    synchronized (counts) {
+      image = counts.update();
+      sums.offline.putAll(counts.stateless());
+      sums.missing = sums.offline.values().stream().reduce(0L, Long::sum);
+      counts.forEachGroup(
+          (placement, group) -> {
+            Condition condition = judge(placement, Optional.empty());
+            sums.add(condition, group.size());
+            if (condition.isOffline) {
+              group.forEachDomain(sums::addOffline);
+            }
+          });
     }
-    reported.forEach(it -> kinds.put(it.chunk(), it.kind()));
-    return kinds;
+    stores.values().stream()
+        .flatMap(report -> report.keySet().stream())
+        .distinct()
+        .forEach(chunk -> listed(image, chunk).ifPresent(it -> correct(sums, chunk, it, image)));
+    return sums.toTotals(image.domains());
   }
 
-  /** Visits every chunk. */
-  public Totals totals() {
-    List<Chunk> all = chunks().toList();
-    List<Chunk> present = all.stream().filter(it -> !it.survivors().isEmpty()).toList();
-    Map<DomainName, Long> online =
-        all.stream()
-            .filter(it -> !it.isOffline())
-            .collect(
-                Collectors.groupingBy(it -> it.state().info().domain(), Collectors.counting()));
-    // After a recovery, a domain may have chunks without a state.
-    List<DomainImage> created =
-        domains.byName().values().stream().filter(DomainImage::isCreated).toList();
-    return new Totals(
-        present.stream().mapToInt(Chunk::target).max().orElse(0),
-        present.size(),
-        created.stream().mapToLong(ChunkAvailability::liveChunks).sum() - present.size(),
-        present.stream().filter(Chunk::isIncomplete).count(),
-        present.stream().filter(Chunk::isOffline).count(),
-        present.stream().filter(it -> it.complete() == 1 && it.target() > 1).count(),
-        created.stream()
-            .filter(it -> online.getOrDefault(it.name(), 0L) < liveChunks(it))
-            .map(DomainImage::first)
-            .toList(),
-        all.stream()
-            .filter(Chunk::isOffline)
-            .flatMap(it -> it.awaited().stream())
-            .distinct()
-            .toList());
+  /** Replaces what a chunk has contributed as part of its group. */
+  private void correct(Sums sums, ChunkId chunk, ChunkState state, MetadataImage image) {
+    DomainImage domain = image.domains().find(state.info().domain()).orElseThrow();
+    Placement placement = Placement.of(state, domain.replicaCount());
+    Condition assumed = judge(placement, Optional.empty());
+    Condition actual = judge(placement, Optional.of(chunk));
+    sums.add(assumed, -1);
+    sums.add(actual, 1);
+    if (actual.isOffline != assumed.isOffline) {
+      sums.addOffline(domain.name(), actual.isOffline ? 1 : -1);
+    }
   }
 
   /**
    * Returns a record for each offline chunk of a domain or table that has a replica to continue
-   * from.
+   * from. Visits all its chunks.
    */
-  public List<ChunkRecord.AcceptLoss> acceptLoss(DomainName internalName) {
-    return chunks()
-        .filter(it -> it.state().info().domain().equals(internalName))
-        .filter(it -> it.isOffline() && !it.survivors().isEmpty())
-        .map(it -> new ChunkRecord.AcceptLoss(it.id(), it.state().inSync(), it.survivors()))
+  public List<ChunkRecord.AcceptLoss> acceptLoss(MetadataImage image, DomainName internalName) {
+    return image.domains().find(internalName).stream()
+        .flatMap(
+            domain ->
+                domain
+                    .policy()
+                    .live(0, domain.chunks())
+                    .mapToObj(number -> listed(image, domain.first().at(number).id()))
+                    .flatMap(Optional::stream)
+                    .flatMap(state -> lossOf(state, domain.replicaCount())))
         .toList();
   }
 
-  private static long liveChunks(DomainImage domain) {
-    return domain.policy().live(0, domain.chunks()).count();
+  private Stream<ChunkRecord.AcceptLoss> lossOf(ChunkState state, int replicaCount) {
+    ChunkId chunk = state.info().id();
+    Condition condition = judge(Placement.of(state, replicaCount), Optional.of(chunk));
+    List<ReplicaId> survivors =
+        state.replicas().stream().filter(it -> condition.survivors.contains(it.storeId())).toList();
+    return condition.isOffline && !survivors.isEmpty()
+        ? Stream.of(new ChunkRecord.AcceptLoss(chunk, state.inSync(), survivors))
+        : Stream.empty();
   }
 
-  private Stream<Chunk> chunks() {
-    return states.byId().entrySet().stream()
-        .flatMap(
-            it -> {
-              ChunkInfo info = it.getValue().info();
-              return domains
-                  .find(info.domain())
-                  .filter(domain -> lists(domain, info))
-                  .map(
-                      domain ->
-                          chunk(it.getKey(), it.getValue(), domain.policy().replicas().of(info)))
-                  .stream();
-            });
+  private static Optional<ChunkState> listed(MetadataImage image, ChunkId chunk) {
+    return image.chunks().find(chunk).filter(it -> image.domains().lists(it.info()));
   }
 
-  private static boolean lists(DomainImage domain, ChunkInfo chunk) {
-    return domain.first().creation() == chunk.creation()
-        && chunk.number() < domain.chunks()
-        && !domain.policy().isExpired(chunk.number());
-  }
-
-  private Chunk chunk(ChunkId id, ChunkState state, int replicaCount) {
-    List<ReplicaId> survivors = new ArrayList<>();
+  /** Judges a chunk, or if that is empty, any for which no store has reported a discrepancy. */
+  private Condition judge(Placement placement, Optional<ChunkId> chunk) {
+    List<StoreId> listed = placement.stores();
+    List<StoreId> survivors = new ArrayList<>();
     List<StoreId> awaited = new ArrayList<>();
     int complete = 0;
     int verified = 0;
+    // An unclean election would wait for such a replica, which never answers.
     boolean hasUnreadable = false;
-    for (ReplicaId replica : state.replicas()) {
-      boolean isInSync = state.inSync().contains(replica);
-      Map<ChunkId, Kind> store = stores.get(replica.storeId());
-      Kind kind = store == null ? Kind.MISSING : store.get(id);
+    for (int i = 0; i < listed.size(); i++) {
+      StoreId store = listed.get(i);
+      boolean isInSync = i < placement.inSync().size();
+      Map<ChunkId, Kind> report = stores.get(store);
+      Kind kind = report == null ? Kind.MISSING : chunk.map(report::get).orElse(null);
       if (kind == Kind.UNREADABLE) {
         hasUnreadable = true;
       } else if (kind != Kind.MISSING) {
-        survivors.add(replica);
+        survivors.add(store);
         complete += (kind == Kind.CLOSED || (isInSync && kind != Kind.TRUNCATED)) ? 1 : 0;
-        verified += (isInSync && kind == null) ? 1 : 0;
-      } else if (store == null && (isInSync || state.status() == ChunkState.Status.UNCLEAN)) {
-        awaited.add(replica.storeId());
+        // A report that may be truncated vouches for no replica.
+        verified +=
+            (isInSync && kind == null && report.size() < NodeHealth.MAX_DISCREPANCIES) ? 1 : 0;
+      } else if (report == null && (isInSync || placement.status() == ChunkState.Status.UNCLEAN)) {
+        awaited.add(store);
       }
     }
-    return new Chunk(
-        id,
-        state,
+    int target =
+        placement.replicaCount() == ChunkInfo.ALL || isSingleNode
+            ? nodes
+            : placement.replicaCount();
+    boolean isOffline =
+        complete == 0
+            && (placement.status() == ChunkState.Status.ACTIVE
+                || survivors.isEmpty()
+                || !awaited.isEmpty()
+                || hasUnreadable);
+    return new Condition(
         survivors,
         complete,
-        verified,
         awaited,
-        hasUnreadable,
-        replicaCount == ChunkInfo.ALL || isSingleNode ? nodes : replicaCount);
+        target,
+        isOffline,
+        verified < Math.max(target, listed.size()));
   }
 }

@@ -60,6 +60,18 @@ final class HealthAggregator {
     changed.add(chunk);
   }
 
+  /** Like {@link #changed}, but keeps no mark for the chunks of other nodes. */
+  void stateChanged(ChunkId chunk) {
+    if (source.replicaOf(chunk).isPresent()
+        || source.stateOf(chunk).filter(this::listsThisStore).isPresent()) {
+      changed(chunk);
+    }
+  }
+
+  private boolean listsThisStore(ChunkState state) {
+    return state.replicas().stream().anyMatch(it -> it.storeId().equals(self));
+  }
+
   /** Brings the totals up to date. */
   void refresh(Topology seen, long nowNanos) {
     // A stopping node no longer sees itself, but the others count on it while it answers them.
@@ -108,8 +120,7 @@ final class HealthAggregator {
 
   private Optional<Discrepancy.Kind> discrepancyOf(
       ChunkId chunk, ChunkState state, Optional<PublishedReplica> found) {
-    if (state.status() == ChunkState.Status.NEW
-        || state.replicas().stream().noneMatch(it -> it.storeId().equals(self))) {
+    if (state.status() == ChunkState.Status.NEW || !listsThisStore(state)) {
       return Optional.empty();
     } else if (found.isEmpty() && source.mayBeUnread(chunk)) {
       // If it stays unreadable after the loss was accepted, the operator can still give it up.
@@ -137,7 +148,7 @@ final class HealthAggregator {
       // A leaving replica is dropped once all assigned nodes have theirs.
       return before.is(Flag.LEAVING) ? before.toRebuild() : 0;
     }
-    return after.get().inSync().equals(before.inSync())
+    return after.get().inSyncHash() == before.inSyncHash()
         ? 0
         : Math.max(0, before.toRebuild() - after.get().toRebuild());
   }
@@ -147,7 +158,7 @@ final class HealthAggregator {
     ReplicaHealth health = ReplicaHealth.of(chunk, state, replica, topology, source);
     replicas.put(chunk, health);
 
-    // The catalog does not announce the deletion or expiry of a chunk that it does not list.
+    // A chunk that the catalog does not list may keep its state after a deletion or expiry.
     if (health.isUnsettled() || !isKnown) {
       unsettled.put(chunk, health);
     }

@@ -8,6 +8,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.MemberServices;
+import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
@@ -129,6 +130,9 @@ public final class HealthHost {
   private final Duration replaceAfter;
   private final Map<NodeId, Long> ownStore;
 
+  /** As of the last refresh. */
+  private ChunksImage states = ChunksImage.EMPTY;
+
   private HealthHost(MemberServices member, LocalReplicaInventory local) {
     view = member.view();
     this.local = local;
@@ -144,8 +148,6 @@ public final class HealthHost {
         new HealthAggregator(
             new StoreId(view.self().orElseThrow().id(), storeId), new LocalSource());
     local.subscribe(totals::changed);
-    catalog.subscribeToChunks(totals::changed);
-    catalog.states().subscribe(totals::changed);
   }
 
   public static Behavior<HealthRequest> create(MemberServices member, LocalReplicaInventory local) {
@@ -188,7 +190,11 @@ public final class HealthHost {
   }
 
   private void refresh() {
-
+    ChunksImage before = states;
+    states = catalog.states().image();
+    if (!states.equals(before)) {
+      states.changedSince(before).forEach(totals::stateChanged);
+    }
     totals.refresh(topology(), System.nanoTime());
   }
 
@@ -223,12 +229,12 @@ public final class HealthHost {
 
     @Override
     public boolean isKnown(ChunkId chunk) {
-      return catalog.chunks().contains(chunk);
+      return catalog.findByChunk(chunk).isPresent();
     }
 
     @Override
     public Optional<ChunkState> stateOf(ChunkId chunk) {
-      return catalog.states().find(chunk).filter(state -> !catalog.isRemoved(state.info()));
+      return states.find(chunk).filter(state -> !catalog.isRemoved(state.info()));
     }
 
     @Override

@@ -17,13 +17,14 @@ import java.util.Set;
 /**
  * What one replica contributes to its node's health. Does not refer to the replica's log.
  *
+ * @param inSyncHash of the in-sync replicas, whose changes measure the rate of a rebuild
  * @param targetReplicas the number of replicas that the chunk should have
  * @param toRebuild the number of nodes that should have a replica of the chunk and have none
  * @param bytes size of the replica's entries
  */
 record ReplicaHealth(
     CatchUpProgress progress,
-    List<ReplicaId> inSync,
+    int inSyncHash,
     Set<Flag> flags,
     int targetReplicas,
     int toRebuild,
@@ -87,7 +88,7 @@ record ReplicaHealth(
         .forEach(member -> withoutReplica.remove(member.node()));
     return new ReplicaHealth(
         new CatchUpProgress(info, replica.log().last(), replica.lag()),
-        state.inSync(),
+        state.inSync().hashCode(),
         flags,
         target,
         withoutReplica.size(),

@@ -3,6 +3,7 @@ package dev.ringo.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainRecord.AddChunk;
 import dev.ringo.metadata.image.DomainRecord.ChangePolicy;
@@ -23,7 +24,9 @@ import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class CatalogViewTest {
@@ -45,6 +48,26 @@ final class CatalogViewTest {
     view.apply(new MetadataDelta(before, image, Optional.of(List.of(record))));
   }
 
+  private void install(MetadataImage snapshot) {
+    view.apply(new MetadataDelta(image, snapshot, Optional.empty()));
+    image = snapshot;
+  }
+
+  private static ChunksImage states(int count) {
+    ChunksImage states = ChunksImage.EMPTY;
+    for (int number = 0; number < count; number++) {
+      states = states.with(ChunkState.ofNew(chunk(NAME, number), new Epoch(1, 1), List.of()));
+    }
+    return states;
+  }
+
+  private List<ChunkId> listed() {
+    return Stream.of(NAME, SECOND)
+        .flatMap(name -> LongStream.range(0, 10).mapToObj(number -> ChunkId.of(number, name)))
+        .filter(chunk -> view.findByChunk(chunk).isPresent())
+        .toList();
+  }
+
   private void expire(long chunk, boolean isRetained) {
     apply(
         new ChangePolicy(
@@ -58,7 +81,7 @@ final class CatalogViewTest {
     apply(new AddChunk(chunk(NAME, 3)));
     assertThat(view.current(NAME)).isEqualTo(SECOND);
     assertThat(view.page(Optional.empty(), 10)).isEmpty();
-    assertThat(view.chunks()).isEmpty();
+    assertThat(listed()).isEmpty();
 
     apply(new AddChunk(chunk(SECOND, 0)));
     assertThat(view.page(Optional.empty(), 10))
@@ -74,29 +97,46 @@ final class CatalogViewTest {
     apply(new AddChunk(chunk(SECOND, 1)));
     apply(new AddChunk(chunk(NAME, 4)));
     assertThat(view.current(NAME)).isEqualTo(SECOND);
-    assertThat(view.chunks()).hasSize(2);
+    assertThat(listed()).hasSize(2);
     assertThat(view.isDeleted(NAME)).isFalse();
   }
 
   @Test
-  void onlyChangedChunksAreIndexedAlsoAfterARecovery() {
-    apply(new AddChunk(chunk(NAME, 999)));
+  void chunksWithoutAStateAreFoundAlsoAfterARecovery() {
+    apply(new AddChunk(chunk(NAME, 2)));
     MetadataImage older = image;
-    Set<ChunkId> before = Set.copyOf(view.chunks());
-    List<ChunkId> events = new ArrayList<>();
-    view.subscribeToChunks(events::add);
-    events.clear();
+    List<ChunkId> before = listed();
 
     expire(0, true);
     expire(1, false);
-    apply(new AddChunk(chunk(NAME, 1000)));
+    apply(new AddChunk(chunk(NAME, 3)));
+    assertThat(listed())
+        .containsExactly(ChunkId.of(0, NAME), ChunkId.of(2, NAME), ChunkId.of(3, NAME));
     expire(0, false);
-    assertThat(events)
-        .containsExactly(ChunkId.of(1, NAME), ChunkId.of(1000, NAME), ChunkId.of(0, NAME));
+    assertThat(listed()).containsExactly(ChunkId.of(2, NAME), ChunkId.of(3, NAME));
 
-    view.apply(new MetadataDelta(image, older, Optional.empty()));
-    assertThat(view.chunks()).isEqualTo(before);
-    assertThat(events).hasSize(6);
+    install(older);
+    assertThat(listed()).hasSize(3).isEqualTo(before);
+  }
+
+  @Test
+  void aChunkIsFoundAfterARecoveryHasLostItsState() {
+    install(new AddChunk(chunk(NAME, 1)).applyTo(image.with(states(1)), 0).orElseThrow());
+    assertThat(listed()).hasSize(2);
+    install(image.with(ChunksImage.EMPTY));
+    assertThat(listed()).hasSize(2);
+  }
+
+  @Test
+  void aBulkChangeIsOneEvent() {
+    List<ChunkId> events = new ArrayList<>();
+    AtomicInteger bulkEvents = new AtomicInteger();
+    view.states().subscribe(events::add, bulkEvents::incrementAndGet);
+    int many = ChunkStates.MAX_ANNOUNCED + 1;
+    install(image.with(states(many)));
+    install(image.with(states(many + 1)));
+    assertThat(bulkEvents).hasValue(1);
+    assertThat(events).containsExactly(ChunkId.of(many, NAME));
   }
 
   @Test
@@ -114,10 +154,10 @@ final class CatalogViewTest {
     Epoch epoch = new Epoch(1, 1);
     List<ReplicaId> replicas = List.of(new ReplicaId(NodeId.random(), 1, 0));
     List<ChunkId> events = new ArrayList<>();
-    view.states().subscribe(events::add);
+    view.states().subscribe(events::add, () -> {});
     apply(new DomainRecord.CreateDomain(first, List.of()));
     apply(new ChunkRecord.PlaceChunk(first, epoch, replicas));
-    assertThat(view.chunks()).isEmpty();
+    assertThat(listed()).isEmpty();
 
     apply(
         new ChunkRecord.ChangeReplicas(
@@ -125,7 +165,7 @@ final class CatalogViewTest {
             new ChunkState.Change(epoch, 0, replicas, List.of(), new LogPosition(epoch, 1), 3)));
     view.apply(new MetadataDelta(image, image, Optional.empty()));
 
-    assertThat(view.chunks()).containsExactly(first.id());
+    assertThat(listed()).containsExactly(first.id());
     assertThat(events).containsExactly(first.id(), first.id());
   }
 

@@ -2,9 +2,11 @@ package dev.ringo.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.ChunkCounts;
 import dev.ringo.metadata.image.ChunkRecord.AcceptLoss;
 import dev.ringo.metadata.image.ChunksImage;
 import dev.ringo.metadata.image.DomainRecord;
+import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.monitoring.ChunkAvailability.Totals;
@@ -60,14 +62,18 @@ final class ChunkAvailabilityTest {
     image = record.applyTo(image, 1).orElseThrow();
   }
 
+  private ChunkCounts counts() {
+    ChunkCounts counts = new ChunkCounts();
+    counts.apply(new MetadataDelta(MetadataImage.EMPTY, image, Optional.empty()));
+    return counts;
+  }
+
   private void report(ReplicaId replica, Kind kind) {
     discrepancies.put(replica, Map.of(INFO.id(), kind));
   }
 
   private ChunkAvailability with(ReplicaId... reachable) {
     return new ChunkAvailability(
-        image.domains(),
-        image.chunks(),
         Stream.of(reachable)
             .collect(
                 Collectors.toMap(
@@ -79,13 +85,13 @@ final class ChunkAvailabilityTest {
   @Test
   void aChunkIsCompleteOnlyIfAllReplicasAreInSyncAndPresent() {
     list(List.of(X, Y), Z);
-    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
+    assertThat(with(X, Y, Z).totals(counts()).incomplete()).isOne();
     list(List.of(X, Y, Z));
-    assertThat(with(X, Y, Z).totals().incomplete()).isZero();
-    assertThat(with(X, Y).totals().incomplete()).isOne();
+    assertThat(with(X, Y, Z).totals(counts()).incomplete()).isZero();
+    assertThat(with(X, Y).totals(counts()).incomplete()).isOne();
     report(X, Kind.UNVERIFIED);
     report(Y, Kind.UNVERIFIED);
-    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
+    assertThat(with(X, Y, Z).totals(counts()).incomplete()).isOne();
   }
 
   @Test
@@ -93,16 +99,16 @@ final class ChunkAvailabilityTest {
     list(List.of(X, Y), Z);
     report(Z, Kind.CLOSED);
     for (ReplicaId survivor : List.of(X, Z)) {
-      assertThat(with(survivor).totals())
+      assertThat(with(survivor).totals(counts()))
           .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of()));
-      assertThat(with(survivor).acceptLoss(INFO.domain())).isEmpty();
+      assertThat(with(survivor).acceptLoss(image, INFO.domain())).isEmpty();
     }
   }
 
   @Test
   void anOfflineChunkAwaitsItsInSyncReplicas() {
     list(List.of(X), Y, Z);
-    Totals totals = with(Z).totals();
+    Totals totals = with(Z).totals(counts());
     assertThat(totals).isEqualTo(new Totals(3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId())));
     Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
     assertThat(outage.storesOf(outage.awaitedNodes().get(0)))
@@ -116,21 +122,21 @@ final class ChunkAvailabilityTest {
     report(X, Kind.MISSING);
     report(Y, Kind.TRUNCATED);
     AcceptLoss record = new AcceptLoss(INFO.id(), List.of(X, Y), List.of(Y, Z));
-    assertThat(with(X, Y, Z).acceptLoss(DomainName.of("other"))).isEmpty();
-    assertThat(with(X, Y, Z).acceptLoss(INFO.domain())).containsExactly(record);
+    assertThat(with(X, Y, Z).acceptLoss(image, DomainName.of("other"))).isEmpty();
+    assertThat(with(X, Y, Z).acceptLoss(image, INFO.domain())).containsExactly(record);
     apply(record);
-    assertThat(with(Y, Z).totals().unavailable()).isZero();
-    assertThat(with(Y).totals().awaited()).containsExactly(Z.storeId());
+    assertThat(with(Y, Z).totals(counts()).unavailable()).isZero();
+    assertThat(with(Y).totals(counts()).awaited()).containsExactly(Z.storeId());
   }
 
   @Test
   void chunksWithoutAReplicaOrAStateAreMissing() {
     list(List.of(X));
-    assertThat(with(Y).totals().missing()).isOne();
-    assertThat(with(Y).acceptLoss(INFO.domain())).isEmpty();
+    assertThat(with(Y).totals(counts()).missing()).isOne();
+    assertThat(with(Y).acceptLoss(image, INFO.domain())).isEmpty();
     apply(new DomainRecord.AddChunk(INFO.at(2)));
-    assertThat(with(X).totals().missing()).isEqualTo(2);
-    assertThat(with(X).totals().offline()).containsExactly(INFO);
+    assertThat(with(X).totals(counts()).missing()).isEqualTo(2);
+    assertThat(with(X).totals(counts()).offline()).containsExactly(INFO);
   }
 
   @ParameterizedTest
@@ -142,7 +148,7 @@ final class ChunkAvailabilityTest {
         new MemberReport(new NodeName(X.node(), "h"), onRing, !onRing, reachable, Optional.empty());
     assertThat(
             ChunkAvailability.of(image, Map.of(X.node(), X.store()), List.of(silent))
-                .totals()
+                .totals(counts())
                 .missing())
         .isEqualTo(missing);
   }
@@ -152,9 +158,9 @@ final class ChunkAvailabilityTest {
     list(List.of(X), Y, Z);
     for (ReplicaId unreadable : List.of(X, Y)) {
       report(unreadable, Kind.UNREADABLE);
-      assertThat(with(X, Y, Z).totals().unavailable()).isOne();
-      with(X, Y, Z).acceptLoss(INFO.domain()).forEach(this::apply);
-      assertThat(with(X, Y, Z).totals().unavailable()).isZero();
+      assertThat(with(X, Y, Z).totals(counts()).unavailable()).isOne();
+      with(X, Y, Z).acceptLoss(image, INFO.domain()).forEach(this::apply);
+      assertThat(with(X, Y, Z).totals(counts()).unavailable()).isZero();
     }
     assertThat(image.chunks().find(INFO.id()).orElseThrow().replicas()).containsExactly(Z);
   }
@@ -162,11 +168,11 @@ final class ChunkAvailabilityTest {
   @Test
   void aTruncatedReportVouchesForNoReplica() {
     list(List.of(X, Y, Z));
-    List<Discrepancy> others =
+    discrepancies.put(
+        X,
         IntStream.rangeClosed(1, NodeHealth.MAX_DISCREPANCIES)
-            .mapToObj(i -> new Discrepancy(INFO.at(i).id(), Kind.MISSING))
-            .toList();
-    discrepancies.put(X, ChunkAvailability.byChunk(others, image.chunks()));
-    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
+            .boxed()
+            .collect(Collectors.toMap(i -> INFO.at(i).id(), i -> Kind.MISSING)));
+    assertThat(with(X, Y, Z).totals(counts()).incomplete()).isOne();
   }
 }

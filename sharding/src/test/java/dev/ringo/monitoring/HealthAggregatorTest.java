@@ -116,7 +116,7 @@ final class HealthAggregatorTest {
     Node(Ring ring, int number) {
       this.ring = ring;
       totals = new HealthAggregator(replica(number).storeId(), this);
-      states.keySet().forEach(totals::changed);
+      states.keySet().forEach(totals::stateChanged);
     }
 
     void put(PublishedReplica replica) {
@@ -311,6 +311,14 @@ final class HealthAggregatorTest {
     node.put(replica(chunk("d"), 1, List.of(1, 2), 1, 1, true));
     assertThat(node.health().rebuild().replicas()).isEqualTo(1);
     assertThat(node.visits).isEqualTo(1);
+  }
+
+  @Test
+  void theStatesOfOtherNodesLeaveNothingToVisit() {
+    withChunks(10, List.of(1, 2));
+    Node other = new Node(ring(3), 3);
+    other.health();
+    assertThat(other.visits).isZero();
   }
 
   @Test

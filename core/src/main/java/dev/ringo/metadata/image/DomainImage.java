@@ -24,6 +24,17 @@ public record DomainImage(ChunkInfo first, long chunks, RetentionPolicy policy, 
     return chunks > 0;
   }
 
+  /** Returns the number of replicas that each chunk should have, or {@link ChunkInfo#ALL}. */
+  public int replicaCount() {
+    return policy.replicas().of(first);
+  }
+
+  /** Returns the number of chunks that have not expired. */
+  public long liveChunks() {
+    long due = Math.min(policy.first(), chunks);
+    return policy.live(0, due).count() + chunks - due;
+  }
+
   DomainImage withChunks(long count) {
     return new DomainImage(first, count, policy, policyOffset);
   }

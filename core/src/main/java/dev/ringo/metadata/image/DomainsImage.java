@@ -40,6 +40,14 @@ public record DomainsImage(
     return find(internalName).map(DomainImage::policy).orElse(RetentionPolicy.NONE);
   }
 
+  /** Whether a chunk is among those of a domain or table, and has not expired. */
+  public boolean lists(ChunkInfo chunk) {
+    return find(chunk.domain())
+        .filter(it -> it.first().creation() == chunk.creation() && chunk.number() < it.chunks())
+        .filter(it -> !it.policy().isExpired(chunk.number()))
+        .isPresent();
+  }
+
   /** Whether a chunk's domain has a later one, so that its seal is committed. */
   public boolean hasSuccessor(ChunkInfo chunk) {
     return !chunk.isTable()

@@ -1,7 +1,9 @@
 package dev.ringo.metadata.image;
 
+import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A change of a member's image.
@@ -14,5 +16,22 @@ public record MetadataDelta(
   /** Whether a store or its process may have changed. */
   public boolean changesMembers() {
     return records.isEmpty() || before.cluster().version() != after.cluster().version();
+  }
+
+  /** Returns the user-visible names of the domains that the records may have changed. */
+  public Stream<DomainName> namesInRecords() {
+    return records.stream().flatMap(List::stream).flatMap(this::namesIn);
+  }
+
+  /** A chunk's record can add the chunk to its domain. */
+  private Stream<DomainName> namesIn(MetadataRecord record) {
+    if (record instanceof ChunkRecord changed) {
+      return after.chunks().find(changed.chunk()).stream()
+          .map(it -> it.info().domain().baseName())
+          .filter(name -> !before.domains().holderOf(name).equals(after.domains().holderOf(name)));
+    }
+    return record instanceof DomainRecord changed
+        ? Stream.of(changed.domain().baseName())
+        : Stream.empty();
   }
 }

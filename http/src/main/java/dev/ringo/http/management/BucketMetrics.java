@@ -96,7 +96,7 @@ public final class BucketMetrics {
   CompletionStage<List<MetricSnapshot>> collect(Caller caller, Duration timeout) {
     tracked.keySet().removeIf(name -> !qualifies(name));
     catalog.withQuotas().forEach(domain -> track(domain.baseName().latin1()));
-    catalog.image().byName().keySet().forEach(this::track);
+    catalog.buckets().limit(MAX_BUCKETS).forEach(bucket -> track(bucket.baseName().latin1()));
     Map<DomainName, Requests> shown = new HashMap<>();
     tracked.forEach((name, requests) -> shown.put(catalog.current(new DomainName(name)), requests));
     shown.keySet().removeIf(domain -> !caller.mayRead(domain.baseName()));

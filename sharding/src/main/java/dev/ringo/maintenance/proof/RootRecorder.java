@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,7 @@ public final class RootRecorder {
   /** The chunks whose replicas have changed since the last check. */
   private final Set<ChunkId> changed = ConcurrentHashMap.newKeySet();
 
+  private final AtomicBoolean hasBulkChange = new AtomicBoolean();
   private final PendingRoots pending = new PendingRoots();
 
   /** The closed replicas here whose chunks had an unclean election: another log may exist. */
@@ -78,7 +80,10 @@ public final class RootRecorder {
     ChunkProver.start(member, local);
     RootRecorder recorder = new RootRecorder(member, local, roots);
     recorder.replicas.subscribe(recorder.changed::add);
-    recorder.catalog.states().subscribe(recorder.changed::add);
+    recorder
+        .catalog
+        .states()
+        .subscribe(recorder.changed::add, () -> recorder.hasBulkChange.set(true));
     BackgroundTask.repeat(member.system(), "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
   }
 
@@ -90,7 +95,9 @@ public final class RootRecorder {
       table = currentTable;
       pending.scheduleAll(System.nanoTime());
     }
-    if (!ring.hosts().equals(hosts) || !ring.demoted().equals(demoted)) {
+    if (hasBulkChange.getAndSet(false)
+        || !ring.hosts().equals(hosts)
+        || !ring.demoted().equals(demoted)) {
       demoted = ring.demoted();
       hosts = ring.hosts();
       changed.addAll(replicas.ofDomains().keySet());

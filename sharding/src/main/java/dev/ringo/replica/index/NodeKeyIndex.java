@@ -10,6 +10,7 @@ import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.ReplicaListener;
 import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.lsm.DiskStorage;
 import dev.ringo.storage.lsm.IndexStorage;
@@ -22,9 +23,11 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -62,12 +65,14 @@ public final class NodeKeyIndex implements SealedKeyIndex {
             member.config().getDuration("ringo.scrub.period")));
     // After an unclean election, only in-sync replicas are indexed.
     ChunkStates states = member.catalog().states();
-    states.subscribe(
+    Consumer<ChunkId> check =
         chunk -> {
           if (states.find(chunk).filter(ChunkState::mayHaveLostEntries).isPresent()) {
             replicas.changed(chunk);
           }
-        });
+        };
+    Executor background = member.system().dispatchers().lookup(BackgroundTask.DISPATCHER);
+    states.subscribe(check, () -> background.execute(() -> replicas.keySet().forEach(check)));
     // Callbacks run in reverse order, so this one precedes the release of the directory's lock.
     member.system().classicSystem().registerOnTermination(this::stop);
   }

@@ -99,8 +99,13 @@ public final class BackgroundTask {
 
   /** Runs a task once, in a daemon thread. */
   public static void start(String name, Runnable task) {
+    daemon(name, task).start();
+  }
+
+  /** Returns a daemon thread that is not started yet. */
+  public static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
-    thread.start();
+    return thread;
   }
 }

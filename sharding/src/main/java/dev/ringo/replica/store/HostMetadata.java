@@ -25,7 +25,10 @@ public interface HostMetadata {
   /** Whether a chunk's domain has a later one. */
   boolean hasSuccessor(ChunkInfo chunk);
 
-  /** Calls a listener, which must not block, after a state was added or changed. */
+  /**
+   * Calls a listener, which must not block, after a state was added or changed. Bulk changes are
+   * omitted: owners repeat the requests that wait for them.
+   */
   void subscribe(Consumer<ChunkId> listener);
 
   /** Completes when the current states are on this node's disk. */
@@ -60,7 +63,7 @@ public interface HostMetadata {
 
       @Override
       public void subscribe(Consumer<ChunkId> listener) {
-        states.subscribe(listener);
+        states.subscribe(listener, () -> {});
       }
     };
   }

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toMap;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import akka.dispatch.ExecutionContexts;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
@@ -41,6 +42,7 @@ import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaHost.ReplicaList;
+import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
@@ -58,6 +60,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -68,13 +74,17 @@ import java.util.stream.Stream;
 public final class ClusterStatus {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
 
-  private record Counted(ChunkAvailability chunks, ChunkAvailability.Totals totals) {}
-
-  /**
-   * The last totals, so that an idle cluster's chunks are not visited again; null before the first.
-   */
-  private volatile Counted counted;
+  /** One thread, which ends when idle. A recount must not occupy those of requests or the log. */
+  private final Executor counter =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          2,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> BackgroundTask.daemon("ringo-chunk-counts", task));
 
   private final MemberServices member;
   private final HandOver handOver;
@@ -90,6 +100,18 @@ public final class ClusterStatus {
     this.rpc = member.rpc();
     this.catalog = member.catalog();
     this.metadata = member.log();
+  }
+
+  /** Keeps the chunk counts current, so that a query has few changes left to count. */
+  public void start() {
+    member
+        .system()
+        .scheduler()
+        .scheduleWithFixedDelay(
+            COUNT_INTERVAL,
+            COUNT_INTERVAL,
+            catalog.chunkCounts()::update,
+            ExecutionContexts.fromExecutor(counter));
   }
 
   /** Asks the actor of this name on every node, or on every reachable one. */
@@ -342,7 +364,7 @@ public final class ClusterStatus {
     }
     Membership membership = view.membership();
     return healthReports(membership, false, timeout)
-        .thenApply(members -> healthOf(members, membership.stores()));
+        .thenApplyAsync(members -> healthOf(members, membership.stores()), counter);
   }
 
   private CompletionStage<List<ClusterHealth.MemberReport>> healthReports(
@@ -356,11 +378,8 @@ public final class ClusterStatus {
   private ClusterHealth healthOf(
       List<ClusterHealth.MemberReport> members, Map<NodeId, Long> stores) {
     MetadataImage image = metadata.image();
-    ChunkAvailability chunks = ChunkAvailability.of(image, stores, members);
-    Counted last = counted;
     ChunkAvailability.Totals totals =
-        last != null && last.chunks().equals(chunks) ? last.totals() : chunks.totals();
-    counted = new Counted(chunks, totals);
+        ChunkAvailability.of(image, stores, members).totals(catalog.chunkCounts());
     return ClusterHealth.of(
         members,
         view.missingNodes(),
@@ -378,14 +397,15 @@ public final class ClusterStatus {
     return rpc.<HealthHost.GetHealth, NodeHealth>askLocal(
             HealthHost.NAME, replyTo -> new HealthHost.GetHealth(true, replyTo), timeout)
         .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
-        .thenApply(
+        .thenApplyAsync(
             report ->
                 healthOf(
                     List.of(report),
                     view.image()
                         .find(self.id())
                         .map(it -> Map.of(self.id(), it.store().store()))
-                        .orElse(Map.of())));
+                        .orElse(Map.of())),
+            counter);
   }
 
   private static ClusterHealth.MemberReport toMemberReport(
@@ -440,14 +460,15 @@ public final class ClusterStatus {
     MetadataImage image = metadata.image();
     Membership membership = view.membership();
     return healthReports(membership, true, timeout)
-        .thenApply(
+        .thenApplyAsync(
             members -> {
               if (members.stream().anyMatch(it -> it.reachable() && it.health().isEmpty())) {
                 throw unavailable("a node that may have a replica did not respond: try again");
               }
               return ChunkAvailability.of(image, membership.stores(), members)
-                  .acceptLoss(image.domains().current(name));
-            });
+                  .acceptLoss(image, image.domains().current(name));
+            },
+            counter);
   }
 
   private CompletionStage<Integer> accept(ChunkRecord.AcceptLoss record, Duration timeout) {

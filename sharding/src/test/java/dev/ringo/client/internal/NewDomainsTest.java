@@ -29,7 +29,12 @@ final class NewDomainsTest {
         ChunkInfo first = new ChunkInfo(DomainName.of("d" + i), 0, 0, false, false, i);
         Stream.of(first.at(1), first).forEach(catalog::publish);
       }
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.chunks().size() == 200);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  catalog.page(Optional.empty(), 200).stream().mapToLong(it -> it.chunks()).sum()
+                      == 200);
     }
   }
 

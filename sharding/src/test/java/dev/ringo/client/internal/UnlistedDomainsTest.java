@@ -99,7 +99,7 @@ final class UnlistedDomainsTest {
       Catalog catalog = Services.of(cluster.system(0)).member().catalog();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> catalog.chunks().contains(ChunkId.of(1, NAME)));
+          .until(() -> catalog.findByChunk(ChunkId.of(1, NAME)).isPresent());
     }
   }
 

@@ -98,7 +98,7 @@ public final class DomainRequests {
               client,
               call.caller(),
               only,
-              DomainSearch.of(call.parameters(), context.member().catalog().states()),
+              DomainSearch.of(call.parameters(), context.member().catalog().chunkCounts()),
               withSizes,
               withEnds,
               context.member().catalog(),

@@ -7,7 +7,7 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.reply.DomainLine;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.ChunkCounts;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Collects the first domains, in some order, that match a request's filters. Not thread-safe. */
@@ -27,7 +27,7 @@ final class DomainSearch {
           "size", Comparator.comparingLong(line -> -line.size().orElse(-1L)),
           "entries", Comparator.comparingLong(line -> -line.entries().orElse(-1L)));
 
-  private final ChunkStates states;
+  private final ChunkCounts counts;
   private final String text;
   private final Optional<NodeId> node;
 
@@ -37,8 +37,11 @@ final class DomainSearch {
   private final int limit;
   private final List<DomainLine> first = new ArrayList<>();
 
-  private DomainSearch(Parameters parameters, ChunkStates states) {
-    this.states = states;
+  /** Null until the first domain is tested, which is after any sync of the catalog. */
+  private Set<DomainName> onNode;
+
+  private DomainSearch(Parameters parameters, ChunkCounts counts) {
+    this.counts = counts;
     this.text =
         new String(parameters.latin1("contains").orElse("").getBytes(ISO_8859_1), UTF_8)
             .toLowerCase(Locale.ROOT);
@@ -52,9 +55,9 @@ final class DomainSearch {
   }
 
   /** Returns empty for a request of the whole list. */
-  static Optional<DomainSearch> of(Parameters parameters, ChunkStates states) {
+  static Optional<DomainSearch> of(Parameters parameters, ChunkCounts counts) {
     return Stream.of("contains", "node", "order", "limit").anyMatch(parameters::flag)
-        ? Optional.of(new DomainSearch(parameters, states))
+        ? Optional.of(new DomainSearch(parameters, counts))
         : Optional.empty();
   }
 
@@ -66,11 +69,10 @@ final class DomainSearch {
   }
 
   private boolean hasReplica(CatalogEntry domain, NodeId id) {
-    // Newest first, as the oldest chunks may have expired.
-    return LongStream.iterate(domain.chunks() - 1, number -> number >= 0, number -> number - 1)
-        .mapToObj(number -> states.replicasOf(domain.firstChunk().at(number).id()))
-        .flatMap(List::stream)
-        .anyMatch(replica -> replica.node().equals(id));
+    if (onNode == null) {
+      onNode = counts.domainsOn(id);
+    }
+    return onNode.contains(domain.domain());
   }
 
   /** Whether no further line can be among the first. */

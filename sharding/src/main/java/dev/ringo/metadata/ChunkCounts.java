@@ -1,0 +1,229 @@
+package dev.ringo.metadata;
+
+import dev.ringo.metadata.image.DomainImage;
+import dev.ringo.metadata.image.MetadataDelta;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PSet;
+
+/**
+ * Counts the chunks that domains and tables list, by their placement. Keeps no object per chunk.
+ *
+ * <p>Thread-safe. All methods but {@link #apply} hold this object's lock; hold it across several to
+ * see the counts of one image.
+ */
+public final class ChunkCounts {
+
+  /** What a chunk's availability depends on. The stores are sorted. */
+  public record Placement(
+      ChunkState.Status status, List<StoreId> inSync, List<StoreId> outOfSync, int replicaCount) {
+
+    public static Placement of(ChunkState state, int replicaCount) {
+      return new Placement(
+          state.status(), storesOf(state.inSync()), storesOf(state.outOfSync()), replicaCount);
+    }
+
+    private static List<StoreId> storesOf(List<ReplicaId> replicas) {
+      return replicas.stream().map(ReplicaId::storeId).sorted().toList();
+    }
+
+    /** Returns all stores, those in sync first. */
+    public List<StoreId> stores() {
+      return outOfSync.isEmpty()
+          ? inSync
+          : Stream.concat(inSync.stream(), outOfSync.stream()).toList();
+    }
+  }
+
+  /** The chunks with one placement. */
+  public static final class Group {
+    /** Unlike a {@link HashMap}, it has no object per entry. */
+    private final IdentityHashMap<DomainName, Integer> byDomain = new IdentityHashMap<>(1);
+
+    private long size;
+
+    public long size() {
+      return size;
+    }
+
+    /** Passes each internal name with the number of its chunks. */
+    public void forEachDomain(ObjLongConsumer<DomainName> action) {
+      byDomain.forEach(action::accept);
+    }
+  }
+
+  /** The latest image, and the user-visible names that have changed since the last update. */
+  private record Changes(MetadataImage image, PSet<DomainName> names, boolean isSnapshot) {
+    static Changes none(MetadataImage image) {
+      return new Changes(image, HashTreePSet.empty(), false);
+    }
+  }
+
+  private final AtomicReference<Changes> pending =
+      new AtomicReference<>(Changes.none(MetadataImage.EMPTY));
+  private final Map<Placement, Group> groups = new HashMap<>();
+
+  /** The internal names of the counted domains, each with the one instance that groups use. */
+  private final Map<DomainName, DomainName> names = new HashMap<>();
+
+  private final Map<DomainName, Long> stateless = new HashMap<>();
+
+  /** The chunks with a state that no domain lists, mostly as they are being created. */
+  private final Set<ChunkId> unlisted = new HashSet<>();
+
+  private MetadataImage counted = MetadataImage.EMPTY;
+  private long visits;
+
+  /** Notes a change for the next {@link #update}. Never blocks. */
+  public void apply(MetadataDelta delta) {
+    List<DomainName> changed = delta.namesInRecords().toList();
+    pending.updateAndGet(
+        it ->
+            new Changes(
+                delta.after(),
+                it.names.plusAll(changed),
+                it.isSnapshot || delta.records().isEmpty()));
+  }
+
+  /** Visits the changed chunks, or all after a snapshot. Returns the image that is now counted. */
+  public synchronized MetadataImage update() {
+    Changes changes = pending.getAndUpdate(it -> Changes.none(it.image));
+    MetadataImage before = changes.isSnapshot ? MetadataImage.EMPTY : counted;
+    counted = changes.image;
+    if (changes.isSnapshot) {
+      Stream.of(groups, names, stateless).forEach(Map::clear);
+      unlisted.clear();
+      counted.domains().byName().values().forEach(it -> updateDomain(it.name(), before));
+    } else {
+      changes.names.forEach(name -> updateDomain(name, before));
+    }
+    // A domain may have come to list a chunk whose state has not changed.
+    if (!changes.names.isEmpty()) {
+      unlisted.removeIf(chunk -> addIfListed(before.chunks().find(chunk).orElseThrow()));
+    }
+    if (!counted.chunks().equals(before.chunks())) {
+      counted.chunks().changedSince(before.chunks()).forEach(chunk -> updateChunk(chunk, before));
+    }
+    return counted;
+  }
+
+  private void updateDomain(DomainName name, MetadataImage before) {
+    Optional<DomainImage> old = before.domains().holderOf(name).filter(DomainImage::isCreated);
+    Optional<DomainImage> now = counted.domains().holderOf(name).filter(DomainImage::isCreated);
+    if (old.isPresent()) {
+      DomainName domain = names.get(old.get().name());
+      Optional<Integer> count = counted.domains().find(domain).map(DomainImage::replicaCount);
+      if (!count.equals(Optional.of(old.get().replicaCount()))) {
+        regroup(domain, count);
+      }
+      addStateless(domain, -old.get().liveChunks());
+      if (count.isEmpty()) {
+        names.remove(domain);
+      }
+    }
+    if (now.isPresent()) {
+      names.putIfAbsent(now.get().name(), now.get().name());
+      addStateless(now.get().name(), now.get().liveChunks());
+    }
+  }
+
+  /** Moves a domain's chunks to the groups of another replica count; without one, removes them. */
+  private void regroup(DomainName domain, Optional<Integer> replicaCount) {
+    Map<Placement, Integer> own = new HashMap<>();
+    groups.forEach(
+        (placement, group) -> own.compute(placement, (key, none) -> group.byDomain.get(domain)));
+    own.forEach(
+        (it, chunks) -> {
+          add(it, domain, -chunks);
+          replicaCount.ifPresent(
+              count ->
+                  add(new Placement(it.status, it.inSync, it.outOfSync, count), domain, chunks));
+        });
+  }
+
+  /** A record that expires a chunk also removes its state, so no expiry is missed. */
+  private void updateChunk(ChunkId chunk, MetadataImage before) {
+    if (!unlisted.remove(chunk)) {
+      before.chunks().find(chunk).ifPresent(old -> add(old, -1));
+    }
+    if (!counted.chunks().find(chunk).map(this::addIfListed).orElse(true)) {
+      unlisted.add(chunk);
+    }
+  }
+
+  private boolean addIfListed(ChunkState state) {
+    visits++;
+    boolean isListed = counted.domains().lists(state.info());
+    if (isListed) {
+      add(state, 1);
+    }
+    return isListed;
+  }
+
+  private void add(ChunkState state, int chunks) {
+    counted
+        .domains()
+        .find(state.info().domain())
+        .ifPresent(it -> add(Placement.of(state, it.replicaCount()), names.get(it.name()), chunks));
+  }
+
+  private void add(Placement placement, DomainName domain, int chunks) {
+    Group group = groups.computeIfAbsent(placement, any -> new Group());
+    group.byDomain.merge(domain, chunks, (a, b) -> a + b == 0 ? null : a + b);
+    group.size += chunks;
+    if (group.size == 0) {
+      groups.remove(placement);
+    }
+    addStateless(domain, -chunks);
+  }
+
+  private void addStateless(DomainName domain, long chunks) {
+    if (stateless.merge(domain, chunks, Long::sum) == 0) {
+      stateless.remove(domain);
+    }
+  }
+
+  public synchronized void forEachGroup(BiConsumer<Placement, Group> action) {
+    groups.forEach(action);
+  }
+
+  /** Returns, by internal name, how many listed chunks have no state, as after a recovery. */
+  public synchronized Map<DomainName, Long> stateless() {
+    return Map.copyOf(stateless);
+  }
+
+  /** Updates the counts, and returns the internal names with a replica on a node. */
+  public synchronized Set<DomainName> domainsOn(NodeId node) {
+    update();
+    Set<DomainName> found = new HashSet<>();
+    groups.forEach(
+        (placement, group) -> {
+          if (placement.stores().stream().anyMatch(it -> it.node().equals(node))) {
+            found.addAll(group.byDomain.keySet());
+          }
+        });
+    return found;
+  }
+
+  /** Returns how often a chunk's state was classified since the start. */
+  public synchronized long visits() {
+    return visits;
+  }
+}
