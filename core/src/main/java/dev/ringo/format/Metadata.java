@@ -47,15 +47,15 @@ public record Metadata(
     checkHeader("type", type);
     checkHeader("encoding", encoding);
     checkHeader("disposition", disposition);
-    user = Collections.unmodifiableMap(new TreeMap<>(user));
+    user =
+        user.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(new TreeMap<>(user));
     if (user.size() > MAX_USER_PAIRS || sizeOf(user) > MAX_USER_BYTES) {
       throw new IllegalArgumentException(
           "user metadata is limited to %s pairs and %s bytes, but has %s and %s"
               .formatted(MAX_USER_PAIRS, MAX_USER_BYTES, user.size(), sizeOf(user)));
     }
     user.forEach(Metadata::checkPair);
-    attributes =
-        attributes.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(attributes));
+    attributes = Map.copyOf(attributes);
   }
 
   /** Creates metadata without attributes. */
@@ -147,7 +147,7 @@ public record Metadata(
       fields.put("user", user);
     }
     if (!attributes.isEmpty()) {
-      fields.put("object", attributes);
+      fields.put("object", new TreeMap<>(attributes));
     }
     return fields;
   }

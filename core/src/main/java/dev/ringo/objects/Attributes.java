@@ -58,6 +58,9 @@ public record Attributes(Map<String, String> values) {
   }
 
   public Attributes with(String name, String value) {
+    if (value.equals(values.get(name))) {
+      return this;
+    }
     Map<String, String> changed = new HashMap<>(values);
     changed.put(name, value);
     return new Attributes(changed);

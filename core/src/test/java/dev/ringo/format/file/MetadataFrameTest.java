@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.objects.Attributes;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class MetadataFrameTest {
@@ -38,5 +40,15 @@ final class MetadataFrameTest {
       assertThat(IntactSuffix.after(bytes, 0, 2).withCompleteMetadata(bytes, 0))
           .isEqualTo(new IntactSuffix(two.size() / 2, 1));
     }
+  }
+
+  @Test
+  void attributesAreWrittenInOrderButNotCopied() {
+    Attributes attributes =
+        new Attributes(Map.of("etag", "1", "kind", "VALUE", "null", "1", "size", "2", "tags", "1"));
+    Metadata metadata = attributes.withEtag("1").applyTo(Metadata.NONE);
+    assertThat(Attributes.of(metadata).values()).isSameAs(attributes.values());
+    assertThat(MetadataCodec.toJson(metadata))
+        .containsSubsequence("etag", "kind", "null", "size", "tags");
   }
 }
