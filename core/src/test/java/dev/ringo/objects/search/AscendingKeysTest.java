@@ -2,6 +2,9 @@ package dev.ringo.objects.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,11 +17,11 @@ final class AscendingKeysTest {
   @CsvSource({
     "az, bcd, 000, 1",
     "abbc, abcd, 1210, 1",
-    "aaab, ab, 21, 2",
-    "abcde, ace, 111, 3",
+    "aaab, ab, 21, 1",
+    "abcde, ace, 111, 1",
     "aé, bzé, 001, 1"
   })
-  void onlySkippedRecordsCostASeek(String indexed, String keys, String counts, int expectedSeeks) {
+  void nearbyKeysShareASeek(String indexed, String keys, String counts, int expectedSeeks) {
     EntrySummary summary = new EntrySummary(EntrySummary.Role.UNKNOWN, 0, 0, 0);
     AscendingKeys index =
         new AscendingKeys(
@@ -36,5 +39,30 @@ final class AscendingKeysTest {
 
     assertThat(found).hasToString(counts);
     assertThat(seeks).isEqualTo(expectedSeeks);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 1, 2000", "1000, 100, 400"})
+  void distantKeysAreSoughtWithoutManySteps(int distance, int expectedSeeks, int maxRecords) {
+    EntrySummary summary = new EntrySummary(EntrySummary.Role.UNKNOWN, 0, 0, 0);
+    AtomicInteger records = new AtomicInteger();
+    AscendingKeys index =
+        new AscendingKeys(
+            from -> {
+              seeks++;
+              return IntStream.iterate(ByteBuffer.wrap(from).getInt(), key -> key + 1)
+                  .peek(key -> records.incrementAndGet())
+                  .mapToObj(key -> new IndexedEntry(keyOf(key), 1, summary, 0))
+                  .iterator();
+            });
+    for (int i = 0; i < 100; i++) {
+      assertThat(index.count(keyOf(i * distance), 2)).isOne();
+    }
+    assertThat(seeks).isEqualTo(expectedSeeks);
+    assertThat(records).hasValueLessThan(maxRecords);
+  }
+
+  private static byte[] keyOf(int number) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 }

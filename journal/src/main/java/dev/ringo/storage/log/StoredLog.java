@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -391,6 +392,17 @@ public final class StoredLog implements LocalLog {
   public IntStream indexesOf(byte[] key, long upTo) {
     checkKeysAreKnown();
     return scan(LogScan.ONE_ENTRY).indexesOf(key, (int) upTo);
+  }
+
+  /** Counts, up to a limit, the entries up to an index that have a key's hash. Reads none. */
+  public int countByHash(byte[] key, long upTo, int limit) {
+    checkKeysAreKnown();
+    IntSupplier walk = index.walk(key, 0, (int) upTo - 1);
+    int count = 0;
+    while (count < limit && walk.getAsInt() != LogIndex.NONE) {
+      count++;
+    }
+    return count;
   }
 
   /** Whether the keys are sorted. If not, sorting is in progress. */

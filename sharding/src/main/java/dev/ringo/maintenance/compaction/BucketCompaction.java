@@ -92,7 +92,8 @@ final class BucketCompaction {
     this.bucket = bucket;
     this.ledger = new GarbageLedger(file, newestChunk());
     this.histories = new KeyHistories(scans.reads(), bucket);
-    this.tracker = new GarbageTracker(scans, histories, local, ledger);
+    this.tracker =
+        new GarbageTracker(scans::unrecordedHeads, histories, local, catalog.states(), ledger);
     this.openChunk = newestChunk().chunk();
     this.openedAt = -rule.delay().toNanos();
     local.ofDomain(bucket).keySet().forEach(ledger::track);

@@ -47,7 +47,9 @@ public record DamageRewriter(ReplicaActors actors, ScanRequests scans)
 
   @Override
   public boolean mayRemoveDead(ChunkInfo chunk) {
-    ScanCursor end = GarbageTracker.endOf(scans, chunk.domain(), new ScanCursor(chunk.number(), 1));
+    ScanCursor end =
+        GarbageTracker.endOf(
+            scans::unrecordedHeads, chunk.domain(), new ScanCursor(chunk.number(), 1));
     return Compactor.propose(actors.member(), chunk.domain(), chunk.number(), end)
         && ReplicaActors.await(actors.member().catalog().sync())
         && BucketCompaction.mayRemove(actors.member(), chunk.domain());

@@ -3,7 +3,9 @@ package dev.ringo.maintenance.compaction;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.metadata.ChunkStates;
 import dev.ringo.model.FailedResult;
+import dev.ringo.model.GetOptions;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
@@ -11,12 +13,17 @@ import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.search.AscendingKeys;
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.StoredLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -34,7 +42,11 @@ import java.util.stream.Stream;
  * GarbageLedger}. Its work depends on the writes, not on the size of the bucket. Blocks.
  */
 record GarbageTracker(
-    ScanRequests scans, KeyHistories histories, LocalReplicaInventory local, GarbageLedger ledger) {
+    Heads heads,
+    KeyHistories histories,
+    LocalReplicaInventory local,
+    ChunkStates states,
+    GarbageLedger ledger) {
   private static final int PAGE_SIZE = 1_000;
   private static final int MAX_PAGES = 1_000;
   private static final int MAX_KEYS = 10_000;
@@ -45,34 +57,63 @@ record GarbageTracker(
   /** With more replicas outside the key index, a get is cheaper than searching them. */
   private static final int MAX_UNINDEXED = 8;
 
+  /** Passing this many records of a replica's index costs less than scanning one entry. */
+  private static final int RECORDS_PER_ENTRY = 64;
+
+  private static final Selection ALL_KEYS = Selection.keys(new byte[0], new byte[0]);
+
+  /** See {@link ScanRequests#unrecordedHeads}. */
+  interface Heads {
+    CompletionStage<ScanResult> read(DomainName bucket, Scan scan, int max, GetOptions options);
+  }
+
   /** Where a key's new entries begin. */
   private record FirstChange(EntryId id, long chunk) {}
 
+  /** The keys whose new entries may supersede others, and the new garbage in bytes by chunk. */
+  private record Changes(Map<byte[], FirstChange> keys, Map<Long, Long> garbage) {
+    void add(byte[] key, ObjectEntry entry) {
+      if (DeadEntries.maySupersede(entry.attributes())) {
+        keys.putIfAbsent(key, new FirstChange(entry.id(), entry.chunk()));
+      }
+      // Tombstones stay, but listings pass them quickly only once their chunk is sealed.
+      boolean isTombstone = DeadEntries.isTombstone(entry.attributes());
+      garbage.merge(entry.chunk(), isTombstone ? CompactionRule.garbageOf(entry) : 0, Long::sum);
+    }
+
+    /** Reads the entry unless it is a put, whose summary tells enough. */
+    void add(IndexedEntry record, StoredLog log) {
+      EntrySummary summary = record.summary();
+      long chunk = Positions.chunkOf(record.position());
+      if (!summary.hasContent() || summary.upload() != 0) {
+        add(
+            record.key(),
+            KeyHistories.entryOf(log.headAt(Positions.indexOf(record.position())), chunk));
+      } else if (summary.role() == EntrySummary.Role.NULL_VERSION) {
+        keys.putIfAbsent(record.key(), new FirstChange(new EntryId(summary.id()), chunk));
+      }
+    }
+  }
+
   /** Accounts for a bounded part of the log, and returns whether more follows. */
   boolean advance() {
-    Map<byte[], FirstChange> changes = new TreeMap<>(Arrays::compareUnsigned);
+    Map<byte[], FirstChange> keys = new TreeMap<>(Arrays::compareUnsigned);
     Map<Long, Long> garbage = new HashMap<>();
+    Changes changes = new Changes(keys, garbage);
     ScanCursor next = ledger.cursor();
     Optional<Scan> scan = Optional.of(Scan.of(next));
-    for (int pages = 0;
-        scan.isPresent() && pages < MAX_PAGES && changes.size() < MAX_KEYS;
-        pages++) {
-      ScanResult.Page page = read(scans, histories.bucket(), scan.get(), PAGE_SIZE);
-      for (ScanResult.Entry stored : page.entries()) {
-        ObjectEntry entry = KeyHistories.entryOf(stored.value());
-        if (DeadEntries.maySupersede(entry.attributes())) {
-          changes.putIfAbsent(stored.key(), new FirstChange(entry.id(), entry.chunk()));
-        }
-        // Tombstones stay, but listings pass them quickly only once their chunk is sealed.
-        boolean isTombstone = DeadEntries.isTombstone(entry.attributes());
-        garbage.merge(entry.chunk(), isTombstone ? CompactionRule.garbageOf(entry) : 0, Long::sum);
-      }
-      next = page.next();
-      scan = page.more();
+    // While the local index serves, the scan only verifies positions and passes the ends of chunks.
+    int pageSize = 1;
+    for (int pages = 0; scan.isPresent() && pages < MAX_PAGES && keys.size() < MAX_KEYS; pages++) {
+      ScanResult.Page page = read(heads, histories.bucket(), scan.get(), pageSize);
+      page.entries().forEach(it -> changes.add(it.key(), KeyHistories.entryOf(it.value())));
+      scan = page.more().map(rest -> readLocalIndex(rest, changes));
+      next = scan.map(Scan::from).orElse(page.next());
+      pageSize = next.equals(page.next()) ? PAGE_SIZE : 1;
     }
     histories.forEach(
-        withOtherLocalEntries(changes),
-        (key, history) -> account(history, changes.get(key).id(), garbage));
+        withOtherLocalEntries(keys),
+        (key, history) -> account(history, keys.get(key).id(), garbage));
     garbage.keySet().removeIf(chunk -> !isLocal(chunk));
     garbage.keySet().forEach(ledger::track);
     garbage.forEach(ledger::add);
@@ -80,21 +121,54 @@ record GarbageTracker(
     return scan.isPresent();
   }
 
+  /** Takes a scan's next entries from the local replica's index if that pays. Returns the rest. */
+  private Scan readLocalIndex(Scan scan, Changes changes) {
+    long chunk = scan.from().chunk();
+    long first = scan.from().index();
+    PublishedReplica replica = local.ofDomain(histories.bucket()).get(chunk);
+    if (replica == null || replica.info().noindex() || !replica.canServeWithoutOwner(states)) {
+      return scan;
+    }
+    long size = replica.permanentEntries();
+    long end = scan.end().filter(it -> it.chunk() == chunk).map(ScanCursor::index).orElse(size);
+    long last = Math.min(first + MAX_KEYS, Math.min(end, size)) - 1;
+    StoredLog log = replica.stored();
+    try {
+      if ((last - first) * RECORDS_PER_ENTRY < size
+          || log.isDamaged()
+          || !log.hasSortedKeys(last)) {
+        return scan;
+      }
+      log.keyIndex(ALL_KEYS, chunk, last, any -> false)
+          .from(ALL_KEYS.key(), 0)
+          .forEachRemaining(
+              record -> {
+                if (Positions.indexOf(record.position()) >= first) {
+                  changes.add(record, log);
+                }
+              });
+    } catch (DamagedEntryException e) {
+      return scan;
+    }
+    changes.garbage().putIfAbsent(chunk, 0L);
+    return scan.at(ScanCursor.of(chunk, last + 1, replica.log().epochAt(last)));
+  }
+
   /** Returns the position after all acknowledged entries. */
   ScanCursor end() {
-    return endOf(scans, histories.bucket(), ledger.cursor());
+    return endOf(heads, histories.bucket(), ledger.cursor());
   }
 
   /** Like {@link #end}, given a readable position. */
-  static ScanCursor endOf(ScanRequests scans, DomainName bucket, ScanCursor from) {
-    ScanResult.Page page = read(scans, bucket, Scan.of(from), 1);
+  static ScanCursor endOf(Heads heads, DomainName bucket, ScanCursor from) {
+    ScanResult.Page page = read(heads, bucket, Scan.of(from), 1);
     return page.more().flatMap(Scan::end).orElse(page.next());
   }
 
-  private static ScanResult.Page read(ScanRequests scans, DomainName bucket, Scan scan, int max) {
+  private static ScanResult.Page read(Heads heads, DomainName bucket, Scan scan, int max) {
     return (ScanResult.Page)
         FailedResult.orThrow(
-            ReplicaActors.await(scans.unrecordedHeads(bucket, scan, max, KeyHistories.OPTIONS)));
+            ReplicaActors.await(heads.read(bucket, scan, max, KeyHistories.OPTIONS)));
   }
 
   private boolean isLocal(long chunk) {
@@ -118,7 +192,7 @@ record GarbageTracker(
           .filter(
               key ->
                   unindexed.size() == MAX_UNINDEXED
-                      || indexed.count(key, 2) + countUpToTwo(key, unindexed)
+                      || indexed.count(key, 2) + countByHash(key, unindexed)
                           > (isLocal(changes.get(key).chunk()) ? 1 : 0))
           .toList();
     } catch (DamagedEntryException e) {
@@ -126,11 +200,12 @@ record GarbageTracker(
     }
   }
 
-  private static long countUpToTwo(byte[] key, List<PublishedReplica> unindexed) {
-    return unindexed.stream()
-        .flatMapToInt(it -> it.stored().indexesOf(key, it.log().last()))
-        .limit(2)
-        .count();
+  private static long countByHash(byte[] key, List<PublishedReplica> unindexed) {
+    long count = 0;
+    for (PublishedReplica replica : unindexed) {
+      count += replica.stored().countByHash(key, replica.log().last(), 2);
+    }
+    return count;
   }
 
   /** Adds the garbage of a key, by chunk, that was not dead before one of its entries. */

@@ -11,6 +11,7 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.Placeholder;
@@ -25,6 +26,7 @@ import dev.ringo.model.ScanResult;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -50,6 +52,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -113,13 +116,18 @@ final class ReplicaRewriteTest {
   }
 
   private static void put(ActorSystem<?> system, Bucket bucket, int valueBytes) throws Exception {
+    put(system, bucket, "key", valueBytes);
+  }
+
+  private static void put(ActorSystem<?> system, Bucket bucket, String key, int valueBytes)
+      throws Exception {
     await(
         Services.of(system)
             .objects()
             .within(AWAIT_TIMEOUT)
             .put(
                 bucket,
-                "key",
+                key,
                 Content.of(new byte[valueBytes]),
                 Metadata.NONE,
                 WriteOptions.DEFAULT));
@@ -354,6 +362,49 @@ final class ReplicaRewriteTest {
           .map(Value::chunkNumber)
           .containsExactly(1L);
     }
+  }
+
+  @Test
+  void garbageIsFoundWithoutScanningLocalReplicas() throws Exception {
+    ActorSystem<?> system = cluster.system(0);
+    Services node = Services.of(system);
+    ObjectStore store = node.objects().within(AWAIT_TIMEOUT);
+    DomainName name = DomainName.of("tracked");
+    await(store.buckets().create(name, List.of()));
+    Bucket bucket = await(store.buckets().find(name));
+    GarbageLedger ledger = new GarbageLedger(Optional.empty(), ScanCursor.START);
+    ledger.track(1);
+    AtomicInteger scanned = new AtomicInteger();
+    GarbageTracker.Heads counting =
+        (domain, scan, max, options) ->
+            node.scans()
+                .unrecordedHeads(domain, scan, max, options)
+                .whenComplete(
+                    (page, failure) ->
+                        scanned.addAndGet(((ScanResult.Page) page).entries().size()));
+    GarbageTracker tracker =
+        new GarbageTracker(
+            counting,
+            new KeyHistories(node.reads(), name),
+            node.local(),
+            node.member().catalog().states(),
+            ledger);
+    long perEntry = CompactionRule.garbageOf(new ObjectEntry(new EntryId(1), 0, 0, Metadata.NONE));
+
+    for (long chunk : List.of(0L, 1L)) {
+      for (int i = 0; i < PUTS; i++) {
+        put(system, bucket, chunk + "/" + i, 1);
+      }
+      put(system, bucket, "0/" + chunk, 1);
+      await(store.delete(bucket, chunk + "/5", Optional.empty(), WriteOptions.DEFAULT));
+      put(system, bucket, chunk + "/last", PUTS * VALUE_BYTES);
+      eventually(() -> assertThat(node.local().ofDomain(name).get(chunk).isClosed()).isTrue());
+      assertThat(tracker.advance()).isFalse();
+    }
+    // Each chunk has a deleted value and its tombstone. Both have overwritten one in the first.
+    assertThat(ledger.of(0)).isEqualTo(4 * perEntry);
+    assertThat(ledger.of(1)).isEqualTo(2 * perEntry);
+    assertThat(scanned).as("entries scanned, one per round").hasValueLessThanOrEqualTo(2);
   }
 
   @Test
