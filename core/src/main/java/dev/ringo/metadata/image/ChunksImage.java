@@ -64,6 +64,11 @@ public final class ChunksImage {
   public Map<ChunkId, ChunkState> byId() {
     return new AbstractMap<>() {
       @Override
+      public boolean containsKey(Object chunk) {
+        return get(chunk) != null;
+      }
+
+      @Override
       public ChunkState get(Object chunk) {
         return find((ChunkId) chunk).orElse(null);
       }
