@@ -85,6 +85,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     INSTANCE
   }
 
+  /** The {@link OwnerBudget} needs the memory of this entity. */
+  enum Evict implements OwnerMessage, NotInfluenceReceiveTimeout {
+    INSTANCE
+  }
+
   /** Stops the entity. The replicas are unaffected. */
   public enum Stop implements OwnerMessage {
     INSTANCE
@@ -165,6 +170,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
         .onMessage(ChildTerminated.class, this::onChildTerminated)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessageEquals(Idle.INSTANCE, this::onIdle)
+        .onMessageEquals(Evict.INSTANCE, this::onEvict)
         .onMessageEquals(Stop.INSTANCE, this::onStop)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
@@ -414,6 +420,16 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       passivate();
     } else {
       // Releases expired idempotency keys.
+      startTimer();
+    }
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onEvict() {
+    if (owned != null && owned.prepareEviction() && !waiting.hasRequests()) {
+      passivate();
+    } else {
+      // The next tick counts as a use.
       startTimer();
     }
     return this;

@@ -40,4 +40,7 @@ interface ChunkService {
    * unknown.
    */
   default void close() {}
+
+  /** Prepares for a stop of the owner that frees memory. */
+  default void beforeEviction() {}
 }

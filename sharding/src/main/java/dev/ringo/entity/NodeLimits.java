@@ -15,7 +15,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param earlierKeys idempotency keys of sealed chunks, for the owners of the next ones
  */
 record NodeLimits(
-    AtomicLong uncommitted, Permits moves, AtomicLong keys, EarlierIdempotencyKeys earlierKeys) {
+    AtomicLong uncommitted,
+    Permits moves,
+    AtomicLong keys,
+    EarlierIdempotencyKeys earlierKeys,
+    OwnerBudget owners) {
 
   /** A replica that cannot catch up blocks the moves of other chunks only for this long. */
   private static final Duration MOVE_STALL_TIMEOUT = Duration.ofSeconds(10);
@@ -31,7 +35,8 @@ record NodeLimits(
         new EarlierIdempotencyKeys(
             new IdempotencyKeyReader(member, local, retention),
             retention,
-            member.system().executionContext()));
+            member.system().executionContext()),
+        new OwnerBudget(local.limit().map(it -> it.maxBytes() / 2).orElse(0L)));
   }
 
   boolean hasCapacityForKeys(OwnerSettings settings) {

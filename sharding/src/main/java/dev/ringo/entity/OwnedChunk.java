@@ -214,6 +214,14 @@ final class OwnedChunk extends Replicators {
     return !hasWorkLeft() && !(isUnused() && isFinishing());
   }
 
+  /** Returns whether the owner may stop now. Seals a chunk that is costly to take over instead. */
+  boolean prepareEviction() {
+    if (isServing()) {
+      step(service::beforeEviction);
+    }
+    return isIdle() && !isFinishing();
+  }
+
   /** Whether the owner was woken only for reconciliation, or its clients have moved on. */
   private boolean isUnused() {
     if (isParked && System.nanoTime() - usedNanos > SHORT_IDLE_TIMEOUT.toNanos()) {

@@ -15,6 +15,7 @@ import dev.ringo.replica.read.ReplicaReader.Read;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.DeduplicationWindow;
@@ -113,7 +114,10 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && gate.ensureOpen();
+    return chunk.ensureWindowLoaded()
+        && !sealing.awaitsNext()
+        && gate.ensureOpen()
+        && chunk.local().limit().filter(StorageLimit::awaitsSeals).isEmpty();
   }
 
   @Override
@@ -342,6 +346,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
+  public void beforeEviction() {
+    sealing.sealIfCostlyToReload();
+  }
+
+  @Override
   public boolean isWaiting() {
     return puts.size() > 0 || reads.size() > 0 || sealing.isInProgress();
   }
@@ -368,10 +377,18 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     if (chunk.deduplication().isLoaded()) {
       countKeys(appender.keys());
     }
+    if (ownership.isSealed()) {
+      chunk.limits().owners().remove(chunk.actor().getSelf());
+    } else if (chunk.deduplication().isLoaded()) {
+      long ids = Math.min(ownership.log().last(), chunk.settings().deduplication().entries());
+      boolean areCounted = chunk.local().replicaOf(chunk.id()).isPresent();
+      chunk.limits().owners().touch(chunk.actor().getSelf(), areCounted ? 0 : ids);
+    }
   }
 
   @Override
   public void close() {
     countKeys(0);
+    chunk.limits().owners().remove(chunk.actor().getSelf());
   }
 }

@@ -12,6 +12,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
@@ -88,12 +89,15 @@ public final class ReconcileScheduler {
   private final Consumer<OwnerMessage.ForChunk> owners;
   private final ReconcileQueue queue;
   private final StoreHealth store;
+  private final StorageLimit limit;
+  private final IndexBudget indexBudget;
   private final long originNanos = System.nanoTime();
 
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
   private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasBulkChange = new AtomicBoolean(true);
   private final Semaphore wakeUp = new Semaphore(0);
+  private final AtomicBoolean hasMemoryGrown = new AtomicBoolean();
   private volatile Set<ChunkId> window = Set.of();
   private volatile ReconcileStats stats = new ReconcileStats(0, 0, 0);
 
@@ -135,6 +139,8 @@ public final class ReconcileScheduler {
     this.settings = settings;
     this.owners = owners;
     this.store = local.health();
+    this.limit = local.limit().orElseThrow();
+    this.indexBudget = new IndexBudget(local::requestSeal);
     this.queue =
         new ReconcileQueue(
             new ReconcileQueue.Limits(
@@ -156,6 +162,7 @@ public final class ReconcileScheduler {
         .catalog
         .states()
         .subscribe(scheduler::onChange, () -> scheduler.hasBulkChange.set(true));
+    scheduler.limit.onGrowth(scheduler::onMemoryGrowth);
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
     BackgroundTask.repeatWhenDue(
         member.system(),
@@ -176,6 +183,29 @@ public final class ReconcileScheduler {
     if (window.contains(chunk)) {
       wakeUp.release();
     }
+  }
+
+  private void onMemoryGrowth() {
+    if (mayExceedIndexBudget()) {
+      hasMemoryGrown.set(true);
+      wakeUp.release();
+    }
+  }
+
+  private boolean mayExceedIndexBudget() {
+    return !local.areInMemory() && limit.stored() > limit.maxBytes() / 2;
+  }
+
+  private void enforceIndexBudget() {
+    Map<ChunkId, Long> indexes = new HashMap<>();
+    for (ChunkId chunk : mayExceedIndexBudget() ? local.active() : Set.<ChunkId>of()) {
+      // A seal frees nothing in a replica that is still catching up.
+      local
+          .replicaOf(chunk)
+          .filter(it -> !it.info().isTable() && it.lag() == 0)
+          .ifPresent(it -> indexes.put(chunk, StorageLimit.indexBytes(it)));
+    }
+    limit.setSealingBytes(indexBudget.enforce(indexes, limit.maxBytes() - limit.stored(), now()));
   }
 
   private long now() {
@@ -200,8 +230,9 @@ public final class ReconcileScheduler {
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
     }
-    if (now() >= nextBatch) {
+    if (hasMemoryGrown.getAndSet(false) || now() >= nextBatch) {
       nextBatch = now() + BATCH_NANOS;
+      enforceIndexBudget();
       handleEvents();
     }
     window.stream().filter(changedChunks::remove).forEach(this::examineChanged);

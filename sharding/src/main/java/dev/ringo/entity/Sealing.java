@@ -12,6 +12,7 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Rollover;
 import dev.ringo.replication.Rollover.Fill;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.StoredLog;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,6 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Carries out the {@link Rollover} of an owner's chunk. */
 final class Sealing implements Rollover.Successor {
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
+
+  /** The least cost of a takeover, as bytes read. It limits the epoch runs that evictions add. */
+  private static final long MIN_TAKEOVER_BYTES = 4096;
 
   private final ChunkContext chunk;
   private final ChunkInfo info;
@@ -77,6 +81,14 @@ final class Sealing implements Rollover.Successor {
   /** Starts the rollover even if the chunk is not full. */
   void seal() {
     rollover.advance(Fill.FULL);
+  }
+
+  /** Each takeover reads the log, so this bounds what all evictions of a chunk cost together. */
+  void sealIfCostlyToReload() {
+    long bytes = Math.max(MIN_TAKEOVER_BYTES, chunk.deduplication().bytes() + appended);
+    if (ownership.log().runs().size() * bytes > StoredLog.MAX_REPLAY_BYTES) {
+      seal();
+    }
   }
 
   void beforePut() {

@@ -44,7 +44,6 @@ public final class LocalReplicaInventory implements PublishedReplicas {
 
   private final NodeReplicas published = new NodeReplicas();
   private final NodeKeyIndex keyIndex = new NodeKeyIndex();
-  private final Set<ChunkId> toSeal = ConcurrentHashMap.newKeySet();
   private final Object rewriteLock = new Object();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
@@ -108,6 +107,11 @@ public final class LocalReplicaInventory implements PublishedReplicas {
         Optional.of(LocalBlobs.start(member, node, LocalReplicaInventory::blobNamesIn, throttle));
   }
 
+  /** Empty before the start, and without a store. */
+  public Optional<StorageLimit> limit() {
+    return Optional.ofNullable(limit);
+  }
+
   private StorageLimit limit(MemberServices member, NodeStore store, long maxBytes) {
     if (!store.onDisk()) {
       return new StorageLimit(maxBytes, false);
@@ -134,7 +138,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
 
   /** Returns why this node rejects new values; empty if it has capacity. */
   public Optional<String> fullReason() {
-    return Optional.ofNullable(limit).flatMap(StorageLimit::fullReason);
+    return limit().flatMap(StorageLimit::fullReason);
   }
 
   /** Returns the memory that holds the replicas; empty on disk, or without a store. */
@@ -191,15 +195,13 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     return rewriteLock;
   }
 
-  /** Has a chunk with a replica here sealed before it is full, so that it can be rewritten. */
+  /** Has a chunk with a replica here sealed before it is full. */
   public void requestSeal(ChunkId chunk) {
-    toSeal.removeIf(earlier -> replicaOf(earlier).filter(it -> !it.isSealed()).isEmpty());
-    toSeal.add(chunk);
-    changed(chunk);
+    published.requestSeal(chunk);
   }
 
   public boolean isSealRequested(ChunkId chunk) {
-    return toSeal.contains(chunk);
+    return published.isSealRequested(chunk);
   }
 
   public ReplicationThrottle throttle() {

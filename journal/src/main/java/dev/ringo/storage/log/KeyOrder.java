@@ -248,6 +248,10 @@ final class KeyOrder {
     return Stream.concat(now.runs().stream(), Stream.of(rest)).toList();
   }
 
+  synchronized long accountedBytes() {
+    return accountedBytes;
+  }
+
   private synchronized void updateMemoryUsage() {
     long all = sorted.runs().stream().mapToLong(SortedKeys::length).sum();
     long bytes = isClosed ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());

@@ -31,12 +31,14 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   private final EntryFile data;
   private final OpenFiles cache;
   private final Runnable onFailure;
+  private final Runnable onThrashing;
 
   /** Held during a load, which {@link #close} must not wait for. */
   private final Object loadLock = new Object();
 
   private volatile Loaded loaded;
   private boolean isClosed;
+  private int replays;
 
   /**
    * Why the files cannot be used; null if they can. Final, because recovery replaces this index.
@@ -46,11 +48,17 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   /** A hint only, so a thread may see an old value. */
   private boolean wasUsed;
 
-  LazyIndex(LogSummary summary, EntryFile data, OpenFiles cache, Runnable onFailure) {
+  LazyIndex(
+      LogSummary summary,
+      EntryFile data,
+      OpenFiles cache,
+      Runnable onFailure,
+      Runnable onThrashing) {
     this.summary = summary;
     this.data = data;
     this.cache = cache;
     this.onFailure = onFailure;
+    this.onThrashing = onThrashing;
   }
 
   boolean isLoaded() {
@@ -129,6 +137,9 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
 
   /** Leaves all damage to the journal's recovery, which can correct or locate it. */
   private LogIndex replay() throws IOException {
+    if (replays++ * summary.dataBytes() > StoredLog.MAX_REPLAY_BYTES && summary.entries() > 0) {
+      onThrashing.run();
+    }
     StoredLog log = new StoredLog(new FileEntries(data), summary.isIndexed(), bytes -> {});
     try (EventReader events = EventReader.open(directory())) {
       while (events.end() < summary.dataBytes()) {

@@ -52,6 +52,9 @@ public final class StoredLog implements LocalLog {
    */
   public record Found(List<byte[]> frames, long next) {}
 
+  /** The bytes of an open log that may be read again and again, as that takes milliseconds. */
+  public static final long MAX_REPLAY_BYTES = 4L * 1024 * 1024;
+
   private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
 
   private final EntryStore store;
@@ -138,14 +141,20 @@ public final class StoredLog implements LocalLog {
    * @param cache limits the number of loaded logs
    * @param onFailure called by any thread if the files do not match the summary or are damaged, so
    *     that the replica has to be recovered
+   * @param onThrashing called by any thread once the repeated loads of an open log exceed {@link
+   *     #MAX_REPLAY_BYTES}
    */
   public static StoredLog passivated(
-      LogSummary summary, EntryFile data, OpenFiles cache, Runnable onFailure) {
+      LogSummary summary,
+      EntryFile data,
+      OpenFiles cache,
+      Runnable onFailure,
+      Runnable onThrashing) {
     data.pin(summary.dataFileId());
     return new StoredLog(
         new FileEntries(data),
         summary.isIndexed(),
-        new LazyIndex(summary, data, cache, onFailure),
+        new LazyIndex(summary, data, cache, onFailure, onThrashing),
         summary.runs(),
         summary.entries(),
         summary.entryBytes(),
@@ -428,6 +437,11 @@ public final class StoredLog implements LocalLog {
     } else {
       keys.close();
     }
+  }
+
+  /** Returns the memory that long sorted keys take in a log that is not passivated. */
+  public long longKeyBytes() {
+    return keys.accountedBytes();
   }
 
   private KeyOrder keys() {

@@ -26,6 +26,9 @@ final class IdleReplicas {
   /** Watches are renewed because Akka ignores the watch of a node that is not yet a member. */
   private static final Duration WATCH_RENEWAL = Duration.ofMinutes(10);
 
+  /** Approximate memory of an active replica without entries. */
+  private static final long ACTOR_BYTES = 16 * 1024;
+
   private static final class Usage {
     final Set<ActorRef<?>> claimants = new HashSet<>();
 
@@ -123,7 +126,7 @@ final class IdleReplicas {
     isCheckScheduled = false;
     scheduleCheck();
     long now = System.nanoTime();
-    boolean isMemoryScarce = limit.stored() > limit.maxBytes() / 2;
+    boolean isMemoryScarce = limit.stored() + unclaimed.size() * ACTOR_BYTES > limit.maxBytes() / 2;
     due.clear();
     for (ChunkId chunk : unclaimed) {
       Usage usage = active.get(chunk);

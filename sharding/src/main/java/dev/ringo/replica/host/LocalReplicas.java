@@ -102,7 +102,8 @@ final class LocalReplicas {
                 new PassivatedReplicas(
                     context.getSystem(),
                     node.published()::containsKey,
-                    chunk -> host.tell(new Step(() -> activate(chunk)))))
+                    chunk -> host.tell(new Step(() -> activate(chunk))),
+                    node.published()::requestSeal))
             : Optional.empty();
   }
 

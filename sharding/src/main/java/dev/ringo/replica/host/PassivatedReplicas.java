@@ -44,6 +44,7 @@ public final class PassivatedReplicas {
   private final Path root;
   private final InventoryFile file;
   private final Consumer<ChunkId> onLoadFailure;
+  private final Consumer<ChunkId> onThrashing;
   private final OpenFiles loadedClosed = new OpenFiles(MAX_LOADED_CLOSED);
   private final OpenFiles loadedOpen = new OpenFiles(MAX_LOADED_OPEN);
   private final OpenFiles loadedLarge = new OpenFiles(MAX_LOADED_LARGE);
@@ -54,13 +55,18 @@ public final class PassivatedReplicas {
   /**
    * @param exists whether the node has a replica of a chunk; thread-safe
    * @param onLoadFailure called by any thread if a passivated replica has to be recovered
+   * @param onThrashing called by any thread if reads keep replaying an open replica
    */
   public PassivatedReplicas(
-      ActorSystem<?> system, Predicate<ChunkId> exists, Consumer<ChunkId> onLoadFailure) {
+      ActorSystem<?> system,
+      Predicate<ChunkId> exists,
+      Consumer<ChunkId> onLoadFailure,
+      Consumer<ChunkId> onThrashing) {
     this.system = system;
     this.root = FileJournal.directory(system);
     this.file = new InventoryFile(root, exists);
     this.onLoadFailure = onLoadFailure;
+    this.onThrashing = onThrashing;
   }
 
   /** Returns the replicas whose files have not changed since their rows were written. Blocks. */
@@ -131,7 +137,8 @@ public final class PassivatedReplicas {
             row.summary(),
             EntryFile.of(system, chunk.directoryName()),
             row.isClosed() ? loadedClosed : ifOpen,
-            () -> onLoadFailure.accept(chunk)));
+            () -> onLoadFailure.accept(chunk),
+            () -> onThrashing.accept(chunk)));
   }
 
   @SuppressWarnings("unchecked") // Equal records have the same class.

@@ -15,9 +15,6 @@ import java.util.List;
  */
 record PassivationPolicy(Duration closedAfter, Duration openAfter) {
 
-  /** An open replica is replayed when it is next used, which takes milliseconds up to this size. */
-  private static final long MAX_OPEN_BYTES = 4L * 1024 * 1024;
-
   private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -40,7 +37,8 @@ record PassivationPolicy(Duration closedAfter, Duration openAfter) {
     boolean isIdle =
         replica.isClosed()
             ? idle.compareTo(closedAfter) >= 0
-            : idle.compareTo(openAfter) >= 0 && replica.stored().entryBytes() <= MAX_OPEN_BYTES;
+            : idle.compareTo(openAfter) >= 0
+                && replica.stored().entryBytes() <= StoredLog.MAX_REPLAY_BYTES;
     return (isIdle || (isMemoryScarce && idle.compareTo(closedAfter) >= 0)) && allows(replica);
   }
 

@@ -89,7 +89,7 @@ final class ReplicaInventory {
   /** Reserves memory for the index of a passivated replica; returns false if there is none. */
   boolean tryReserve(ChunkId chunk, long entries, StorageLimit limit) {
     Row row = row(chunk);
-    if (row.reservedEntries == 0 && limit.mayLoadIndex(reservedEntries)) {
+    if (row.reservedEntries == 0 && limit.mayLoadIndex(entries, reservedEntries)) {
       row.reservedEntries = entries;
       reservedEntries += entries;
     }

@@ -37,6 +37,8 @@ public final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, Published
   /** The names for which two replicas have had one number, as a recovery has lost a creation. */
   private final transient Set<DomainName> ambiguous = ConcurrentHashMap.newKeySet();
 
+  private final transient Set<ChunkId> toSeal = ConcurrentHashMap.newKeySet();
+
   @Override
   public PublishedReplica put(ChunkId chunk, PublishedReplica replica) {
     if (!replica.info().isTable()) {
@@ -118,6 +120,16 @@ public final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, Published
   public void changed(ChunkId chunk) {
     updateDamaged(chunk);
     listeners.forEach(listener -> listener.onChange(chunk));
+  }
+
+  public void requestSeal(ChunkId chunk) {
+    toSeal.removeIf(earlier -> replicaOf(earlier).filter(it -> !it.isSealed()).isEmpty());
+    toSeal.add(chunk);
+    changed(chunk);
+  }
+
+  public boolean isSealRequested(ChunkId chunk) {
+    return toSeal.contains(chunk);
   }
 
   public NavigableMap<Long, PublishedReplica> ofDomain(DomainName domain) {

@@ -4,6 +4,7 @@ import dev.ringo.format.file.InodeReserve;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
+import dev.ringo.storage.log.StoredLog;
 import dev.ringo.throttle.Permits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,9 @@ public final class StorageLimit {
   /** Approximate memory of an entry in the index, and in the state of the owner. */
   private static final int ENTRY_OVERHEAD = 64;
 
+  /** The growth of the memory in use is reported in this many steps up to the limit. */
+  private static final int GROWTH_STEPS = 32;
+
   private static final Duration REFRESH_INTERVAL = Duration.ofMillis(10);
 
   /** Time without progress after which a received chunk no longer keeps others waiting. */
@@ -37,6 +41,8 @@ public final class StorageLimit {
   private final Permits transfers = new Permits(TRANSFER_STALL_TIMEOUT);
   private final Permits installs = new Permits(TRANSFER_STALL_TIMEOUT);
   private final AtomicLong stored = new AtomicLong();
+  private volatile Runnable onGrowth = () -> {};
+  private volatile long sealingBytes;
 
   /** The cached free disk space in bytes, and when to refresh it. */
   private volatile long free;
@@ -82,6 +88,14 @@ public final class StorageLimit {
   private long sizeOf(Batch batch) {
     long index = (long) ENTRY_OVERHEAD * batch.count();
     return entriesOnDisk ? index : index + batch.bytes().length + BATCH_OVERHEAD;
+  }
+
+  /** Returns an estimate of the memory that sealing a domain's replica on disk would free. */
+  public static long indexBytes(PublishedReplica replica) {
+    StoredLog log = replica.stored();
+    return log.indexInMemory().isEmpty()
+        ? 0
+        : replica.log().last() * ENTRY_OVERHEAD + log.longKeyBytes();
   }
 
   public long maxBytes() {
@@ -138,9 +152,29 @@ public final class StorageLimit {
    *
    * @param loadingEntries the entries of the indexes that are being loaded already
    */
-  public boolean mayLoadIndex(long loadingEntries) {
-    return stored.get() + loadingEntries * ENTRY_OVERHEAD - maxBytes
-        <= SpaceUse.COMMIT.extraMemoryBytes(maxBytes);
+  public boolean mayLoadIndex(long entries, long loadingEntries) {
+    long loading = loadingEntries * ENTRY_OVERHEAD;
+    return stored.get() + loading - maxBytes <= SpaceUse.COMMIT.extraMemoryBytes(maxBytes)
+        && !mustAwait(sealingBytes + loading, loading + entries * ENTRY_OVERHEAD);
+  }
+
+  /** Whether puts should wait, because they would fill the memory before seals have freed it. */
+  public boolean awaitsSeals() {
+    return mustAwait(sealingBytes, 0);
+  }
+
+  private boolean mustAwait(long reclaimableBytes, long moreBytes) {
+    return reclaimableBytes / 2 > Math.max(0, maxBytes - stored.get() - moreBytes);
+  }
+
+  /** Sets the memory that pending seals will free. */
+  public void setSealingBytes(long bytes) {
+    sealingBytes = bytes;
+  }
+
+  /** Sets the listener that any thread calls when the memory in use has grown noticeably. */
+  public void onGrowth(Runnable listener) {
+    onGrowth = listener;
   }
 
   /** Returns why the store rejects puts, at least large ones; empty if it accepts them. */
@@ -194,7 +228,11 @@ public final class StorageLimit {
   }
 
   public void add(long bytes) {
-    stored.addAndGet(bytes);
+    long after = stored.addAndGet(bytes);
+    long step = maxBytes / GROWTH_STEPS + 1;
+    if (after / step > (after - bytes) / step) {
+      onGrowth.run();
+    }
   }
 
   private long free() {

@@ -258,6 +258,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             live.stored().summarize(Files.size(file("data"))),
             EntryFile.of(testKit.system(), CHUNK.id().directoryName()),
             new OpenFiles(1),
+            () -> {},
             () -> {});
     PublishedReplica passivated =
         new PublishedReplica(

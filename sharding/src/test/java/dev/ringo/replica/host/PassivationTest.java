@@ -14,6 +14,7 @@ import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replica.Standalone;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
+import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
@@ -313,7 +314,8 @@ final class PassivationTest extends ReplicaOnDisk {
   @Test
   void aRowIsIgnoredWhileRecordsOfTheCommitLogAreDeferred() throws IOException {
     passivate(true);
-    PassivatedReplicas rows = new PassivatedReplicas(testKit.system(), chunk -> true, chunk -> {});
+    PassivatedReplicas rows =
+        new PassivatedReplicas(testKit.system(), chunk -> true, chunk -> {}, chunk -> {});
     assertThat(rows.restore()).containsOnlyKeys(CHUNK.id());
     Files.createFile(directory.resolve("commit." + CHUNK.id().directoryName()));
     assertThat(rows.restore()).isEmpty();
@@ -350,7 +352,8 @@ final class PassivationTest extends ReplicaOnDisk {
     corruptSecondEntry();
     Files.setLastModifiedTime(file("data"), modified);
     AtomicInteger failures = new AtomicInteger();
-    new PassivatedReplicas(testKit.system(), chunk -> true, chunk -> failures.incrementAndGet())
+    new PassivatedReplicas(
+            testKit.system(), chunk -> true, chunk -> failures.incrementAndGet(), chunk -> {})
         .restore()
         .get(CHUNK.id())
         .stored()
@@ -425,8 +428,7 @@ final class PassivationTest extends ReplicaOnDisk {
     assertThat(file.read()).containsOnlyKeys(CHUNK.id());
   }
 
-  @Test
-  void aLargeOpenReplicaIsPassivatedIfMemoryIsScarce() {
+  private void passivateLarge() {
     TestProbe<Replica.ClaimReply> claimant = testKit.createTestProbe();
     byte[] entry = entry("a", "v".repeat(200_000));
     replicate(
@@ -439,6 +441,32 @@ final class PassivationTest extends ReplicaOnDisk {
     claimant.stop();
     limit.add(limit.maxBytes() / 2);
     awaitPassivated(1);
+  }
+
+  @Test
+  void aLargeOpenReplicaIsSealedOnceReadsReplayItAgain() {
+    passivateLarge();
+    NodeReplicas replicas = (NodeReplicas) published;
+    replica().stored().checkIndex();
+    assertThat(replicas.isSealRequested(CHUNK.id())).isFalse();
+    // Unloads the index, as the cache does.
+    replica().stored().close();
+    replica().stored().checkIndex();
+    assertThat(replicas.isSealRequested(CHUNK.id())).isTrue();
+  }
+
+  @Test
+  void theActorsOfIdleReplicasCountAsMemory() {
+    openIdleTime = Optional.of("1 h");
+    restart();
+    limit.add(limit.maxBytes() / 2 - 40_000);
+    IntStream.range(0, 3).forEach(i -> write(CHUNK.at(i), false).stop());
+    await(() -> active.size() < 3);
+  }
+
+  @Test
+  void aLargeOpenReplicaIsPassivatedIfMemoryIsScarce() {
+    passivateLarge();
     assertThat(limit.stored()).isEqualTo(limit.maxBytes() / 2);
     assertThat(replica().stored().indexesOf(new byte[] {'a'}, 25)).hasSize(25);
   }
