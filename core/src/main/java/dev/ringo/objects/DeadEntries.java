@@ -21,7 +21,6 @@ public final class DeadEntries {
   private final ObjectHistory history =
       new ObjectHistory(entry -> subjects.contains(entry.origin()) || isOfTrackedUpload(entry));
   private final PartLiveness parts = new PartLiveness();
-  private final PartLiveness aborts = new PartLiveness();
 
   /** The last entry that replaced the tags of each version, by the version's origin. */
   private final Map<EntryId, EntryId> lastTags = new HashMap<>();
@@ -66,8 +65,6 @@ public final class DeadEntries {
     deadParts = Optional.empty();
     if (entry.kind() == EntryKind.DELETION) {
       lastDeletion = Optional.of(entry.id());
-    } else if (entry.kind() == EntryKind.ABORT && isOfTrackedUpload(entry)) {
-      aborts.add(entry);
     }
     taggedBy(entry)
         .filter(subjects::contains)

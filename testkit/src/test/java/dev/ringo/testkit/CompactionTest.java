@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.stream.javadsl.Source;
+import dev.ringo.bucket.ListQuery;
+import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.Services;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
@@ -20,11 +24,13 @@ import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.Upload;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.request.object.Content;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
@@ -34,10 +40,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -159,6 +167,64 @@ final class CompactionTest {
     assertThat(growth.earlier()).isEqualTo(before);
 
     assertThat(EntryReader.blobNamesOf(firstChunk(bucket, 1))).hasSize(1);
+  }
+
+  @Test
+  void listingsSkipDeletedKeysAndAbortedUploads() {
+    Bucket bucket = create("aged");
+    MultipartUploads uploads = store.uploads(bucket);
+    put(bucket, "kept", 1);
+    join(uploads.create("open", Metadata.NONE));
+    // A block holds eight such keys, so the deletions fill 75 blocks, and so do the aborts.
+    join(
+        Source.range(1, 600)
+            .mapAsync(64, i -> leaveTombstones(bucket, i + "x".repeat(1_000)))
+            .run(cluster.system(0)));
+    LocalReplicaInventory local = Services.of(cluster.system(0)).local();
+    int last = Math.toIntExact(Collections.max(local.ofDomain(bucket.name()).keySet()));
+    // It has enough garbage to have its chunk sealed.
+    put(bucket, "large", 2 * BLOB_BYTES);
+    delete(bucket, "large");
+    eventually(
+        () ->
+            assertThat(keyIndexes())
+                .allMatch(it -> it.open(bucket.name()).chunks().nextClearBit(0) > last));
+
+    ListQuery all = new ListQuery("", "", ListQuery.Marker.START, 9);
+    awaitFewBlockReads(() -> assertThat(join(store.list(bucket, all)).items()).hasSize(1));
+    awaitFewBlockReads(() -> assertThat(join(store.listVersions(bucket, all)).items()).hasSize(1));
+    awaitFewBlockReads(() -> assertThat(join(uploads.index().list(all))).hasSize(1));
+    awaitFewBlockReads(() -> assertThat(join(store.hasVersions(bucket))).isTrue());
+    join(client.delete(bucket.name(), TIMEOUT));
+  }
+
+  private static CompletionStage<EntryId> leaveTombstones(Bucket bucket, String key) {
+    return store
+        .put(bucket, key, Content.of(content(2_000)), Metadata.NONE, WriteOptions.DEFAULT)
+        .thenCompose(any -> store.delete(bucket, key, Optional.empty(), WriteOptions.DEFAULT))
+        .thenCompose(any -> store.uploads(bucket).create(key, Metadata.NONE))
+        .thenCompose(
+            id ->
+                store
+                    .log()
+                    .append(bucket.name(), Upload.indexKey(key), Content.EMPTY, Upload.endOf(id)));
+  }
+
+  private static Stream<SealedKeyIndex> keyIndexes() {
+    return IntStream.range(0, NODES)
+        .mapToObj(node -> Services.of(cluster.system(node)).local().keyIndex());
+  }
+
+  /** A listing reads no block of a replica that is being reindexed, so all must be covered. */
+  private static void awaitFewBlockReads(Runnable listing) {
+    LongSupplier reads = () -> keyIndexes().mapToLong(it -> it.stats().blockReads()).sum();
+    eventually(
+        () -> {
+          assertThat(keyIndexes()).allMatch(it -> it.stats().pending() == 0);
+          long before = reads.getAsLong();
+          listing.run();
+          assertThat(reads.getAsLong() - before).isBetween(1L, 60L);
+        });
   }
 
   @Test

@@ -129,6 +129,11 @@ public record EntrySummary(Role role, long id, long subject, long upload) {
     return isVersion() || role == Role.UPLOAD;
   }
 
+  /** Whether the entry can make an index list its key. A lock may keep another index's version. */
+  public boolean isListable() {
+    return isCreation() || role == Role.LOCK || role == Role.UNKNOWN;
+  }
+
   boolean endsNullVersion() {
     return isNullVersion() || role == Role.NULL_REMOVAL || role == Role.DELETION;
   }

@@ -21,6 +21,11 @@ public final class IndexSearch {
     /** Returns the records from a position of a key on, and those of all later keys. */
     Iterator<IndexedEntry> from(byte[] key, long position);
 
+    /** Like {@link #from}, but may omit records that follow no listable one of their key. */
+    default Iterator<IndexedEntry> forListing(byte[] key, long position) {
+      return from(key, position);
+    }
+
     /** Returns a key's records from a position on. Those of other keys may follow. */
     Iterator<IndexedEntry> ofKey(byte[] key, long position, KeySearch.Order order);
 
@@ -49,6 +54,7 @@ public final class IndexSearch {
   private final Index index;
   private long workLeft = MAX_WORK;
   private long bytesLeft;
+  private boolean isListing;
 
   private Iterator<IndexedEntry> cursor;
 
@@ -70,6 +76,7 @@ public final class IndexSearch {
    * this index have all ended, so another index lists them if they have others.
    */
   public Keys keys(byte[] prefix, byte[] after, int max) {
+    isListing = true;
     boolean startsAtPrefix = Arrays.compareUnsigned(prefix, after) > 0;
     seek(startsAtPrefix ? prefix : after, startsAtPrefix ? 0 : Long.MAX_VALUE);
     List<byte[]> keys = new ArrayList<>();
@@ -102,9 +109,7 @@ public final class IndexSearch {
     List<EntrySummary> live = new ArrayList<>();
     for (int passed = 0; isAt(key) && !isExhausted(); step()) {
       EntrySummary entry = current.summary();
-      if (passed == SEEK_WORK
-          || entry.role() == EntrySummary.Role.LOCK
-          || entry.role() == EntrySummary.Role.UNKNOWN) {
+      if (passed == SEEK_WORK || (entry.isListable() && !entry.isCreation())) {
         return true;
       }
       live.removeIf(entry::ends);
@@ -118,6 +123,7 @@ public final class IndexSearch {
 
   /** Answers the first searches, at least one. Their keys must be distinct and ascending. */
   public List<Matches> run(List<KeySearch> searches) {
+    isListing = false;
     if (searches.size() == 1) {
       return List.of(collect(searches.get(0), recordsOf(searches.get(0))));
     }
@@ -201,7 +207,7 @@ public final class IndexSearch {
 
   private void seek(byte[] key, long position) {
     workLeft -= SEEK_WORK;
-    cursor = index.from(key, position);
+    cursor = isListing ? index.forListing(key, position) : index.from(key, position);
     step();
   }
 

@@ -19,6 +19,10 @@ final class BlockIndex {
     private final IntStream.Builder rows = IntStream.builder();
     private int blocks;
 
+    int blocks() {
+      return blocks;
+    }
+
     void beginBlock(IndexRecord first, int separatorBytes) {
       separators.write(first.bytes(), 0, separatorBytes);
     }

@@ -4,6 +4,7 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Positions;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -96,6 +97,32 @@ public final class IndexReader {
       IndexedEntry take(IndexRecord record, Posting posting) {
         bound.setAfter(record);
         return posting.toEntry(record.key());
+      }
+    };
+  }
+
+  /** Like {@link #records}, but omits most records that follow no listable one of their key. */
+  public Iterator<IndexedEntry> forListing(
+      byte[] key, long position, LongPredicate isChunkAccepted) {
+    return new Scan<>(boundAt(key, position, 0), isChunkAccepted) {
+      /** The key of the last result, if it has had a listable record; otherwise null. */
+      private byte[] listableKey;
+
+      @Override
+      void resume(MergingCursor cursor) {
+        cursor.next();
+        if (listableKey == null) {
+          cursor.skipToListable();
+        }
+      }
+
+      @Override
+      IndexedEntry take(IndexRecord record, Posting posting) {
+        byte[] taken = record.key();
+        listableKey =
+            posting.summary().isListable() || Arrays.equals(taken, listableKey) ? taken : null;
+        bound.setAfter(record);
+        return posting.toEntry(taken);
       }
     };
   }

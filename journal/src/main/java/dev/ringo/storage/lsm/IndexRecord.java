@@ -160,6 +160,10 @@ final class IndexRecord {
         EntrySummary.read(ByteBuffer.wrap(bytes).position(size + widthAt(size))));
   }
 
+  boolean isListable() {
+    return posting().summary().isListable();
+  }
+
   private int keyEnd() {
     int at = Long.BYTES;
     while (bytes[at] != 0 || bytes[at + 1] != KEY_END) {

@@ -1,5 +1,6 @@
 package dev.ringo.storage.lsm;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,6 +62,16 @@ final class MergingCursor {
       order[0].skipTo(target);
       sink(0);
     }
+  }
+
+  /**
+   * Moves an ascending cursor forward to the first record that may be listable, or past the end.
+   */
+  void skipToListable() {
+    Arrays.stream(cursors)
+        .flatMap(cursor -> cursor.peekListable().stream())
+        .min(IndexRecord::compare)
+        .ifPresentOrElse(this::skipTo, () -> List.of(cursors).forEach(RunCursor::movePastEnd));
   }
 
   /**

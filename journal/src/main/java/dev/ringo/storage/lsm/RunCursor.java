@@ -1,6 +1,7 @@
 package dev.ringo.storage.lsm;
 
 import java.util.List;
+import java.util.Optional;
 
 /** A position in a run. It is invalid once it has moved past either end. Not thread-safe. */
 final class RunCursor {
@@ -16,6 +17,9 @@ final class RunCursor {
   private BlockIndex index;
   private int blockNumber;
   private Block block;
+
+  /** At the last result of {@link #peekListable}, so that it passes each record once; or null. */
+  private RunCursor lookahead;
 
   RunCursor(SegmentFiles files, List<Segment> segments, Runnable onBlockRead) {
     this.files = files;
@@ -68,6 +72,47 @@ final class RunCursor {
         seek(target);
       }
     }
+  }
+
+  /** Returns the first record from here on that may be listable. For ascending cursors only. */
+  Optional<IndexRecord> peekListable() {
+    if (!isValid) {
+      return Optional.empty();
+    } else if (lookahead == null) {
+      lookahead = new RunCursor(files, segments, onBlockRead);
+      lookahead.seek(record);
+    }
+    lookahead.skipTo(record);
+    return lookahead.skipToListable() ? Optional.of(lookahead.record) : Optional.empty();
+  }
+
+  /** Stops at any record of a segment without a bitmap, where the search would be unbounded. */
+  private boolean skipToListable() {
+    while (isValid && segment().listableBlocks.isPresent() && !record.isListable()) {
+      if (segment().nextListableBlock(blockNumber) == blockNumber) {
+        next();
+      } else {
+        moveToListableBlock();
+      }
+    }
+    return isValid;
+  }
+
+  private void moveToListableBlock() {
+    for (int number = segmentNumber; number < segments.size(); number++) {
+      int found = segments.get(number).nextListableBlock(number == segmentNumber ? blockNumber : 0);
+      if (found >= 0) {
+        openSegment(number);
+        openBlock(found);
+        block.moveTo(0);
+        return;
+      }
+    }
+    movePastEnd();
+  }
+
+  void movePastEnd() {
+    isValid = false;
   }
 
   /** Moves to one of the two records around a target; false if the run is empty. */

@@ -3,6 +3,7 @@ package dev.ringo.storage.lsm;
 import dev.ringo.format.Frame;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.zip.CRC32;
 
@@ -17,6 +18,7 @@ final class RunWriter {
   private final IndexRecord last = new IndexRecord();
   private final List<Integer> restarts = new ArrayList<>();
   private BlockIndex.Builder index = new BlockIndex.Builder();
+  private BitSet listableBlocks = new BitSet();
   private byte[] bytes;
   private int size;
   private int blockStart;
@@ -41,6 +43,9 @@ final class RunWriter {
     }
     minSource = Math.min(minSource, source);
     maxSource = Math.max(maxSource, source);
+    if (!listableBlocks.get(index.blocks()) && record.isListable()) {
+      listableBlocks.set(index.blocks());
+    }
     int shared = record.sharedBytes(last);
     if (blockRecords == 0) {
       index.beginBlock(record, size == 0 ? record.length() : shared + 1);
@@ -95,7 +100,9 @@ final class RunWriter {
         files.create(
             bytes,
             new Segment.Layout(size, blockStart, Frame.crcOf(end)),
-            new Segment.Bounds(firstDomain, last.domain(), minSource, maxSource)));
+            new Segment.Bounds(firstDomain, last.domain(), minSource, maxSource),
+            listableBlocks));
+    listableBlocks = new BitSet();
     index = new BlockIndex.Builder();
     size = 0;
     blockStart = 0;

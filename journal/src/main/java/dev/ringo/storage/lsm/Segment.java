@@ -2,6 +2,8 @@ package dev.ringo.storage.lsm;
 
 import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
+import java.util.BitSet;
+import java.util.Optional;
 
 /** An immutable file of sorted records, as the manifest describes it: without any key. */
 final class Segment {
@@ -18,10 +20,16 @@ final class Segment {
     }
   }
 
+  private static final int HAS_DEAD_RECORDS = 1;
+  private static final int HAS_BITMAP = 2;
+
   final long number;
   final String name;
   final Layout layout;
   final Bounds bounds;
+
+  /** The blocks with a listable record; absent if release 0.1.0 wrote the segment. */
+  final Optional<BitSet> listableBlocks;
 
   /** Whether it may have records of removed sources. Writer only. */
   boolean hasDeadRecords;
@@ -32,11 +40,17 @@ final class Segment {
   /** The first record; null until a search needs it. */
   volatile IndexRecord first;
 
-  Segment(long number, Layout layout, Bounds bounds) {
+  Segment(long number, Layout layout, Bounds bounds, Optional<BitSet> listableBlocks) {
     this.number = number;
     this.name = "segment-" + number;
     this.layout = layout;
     this.bounds = bounds;
+    this.listableBlocks = listableBlocks;
+  }
+
+  /** Returns the first block from a given one on that may have a listable record; -1 if none. */
+  int nextListableBlock(int from) {
+    return listableBlocks.isPresent() ? listableBlocks.get().nextSetBit(from) : from;
   }
 
   void writeTo(FieldWriter out) {
@@ -48,16 +62,21 @@ final class Segment {
     out.int64(bounds.lastDomain());
     out.int32(bounds.minSource());
     out.int32(bounds.maxSource());
-    out.int8(hasDeadRecords ? 1 : 0);
+    out.int8(
+        (hasDeadRecords ? HAS_DEAD_RECORDS : 0) | (listableBlocks.isPresent() ? HAS_BITMAP : 0));
+    listableBlocks.ifPresent(blocks -> out.bytes(blocks.toByteArray()));
   }
 
   static Segment read(FieldReader in) {
-    Segment segment =
-        new Segment(
-            in.int64(),
-            new Layout(in.int32(), in.int32(), in.int32()),
-            new Bounds(in.int64(), in.int64(), in.int32(), in.int32()));
-    segment.hasDeadRecords = in.int8() != 0;
+    long number = in.int64();
+    Layout layout = new Layout(in.int32(), in.int32(), in.int32());
+    Bounds bounds = new Bounds(in.int64(), in.int64(), in.int32(), in.int32());
+    int flags = in.int8();
+    Optional<BitSet> bitmap =
+        (flags & HAS_BITMAP) == 0 ? Optional.empty() : Optional.of(BitSet.valueOf(in.bytes()));
+    Segment segment = new Segment(number, layout, bounds, bitmap);
+    // Cleaning rewrites a segment, which gives it a bitmap.
+    segment.hasDeadRecords = (flags & HAS_DEAD_RECORDS) != 0 || bitmap.isEmpty();
     return segment;
   }
 }

@@ -6,7 +6,9 @@ import dev.ringo.format.Frame;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.BitSet;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -58,8 +60,9 @@ final class SegmentFiles {
     lastNumber = Math.max(lastNumber, segment.number);
   }
 
-  Segment create(byte[] bytes, Segment.Layout layout, Segment.Bounds bounds) {
-    Segment segment = new Segment(lastNumber + 1, layout, bounds);
+  Segment create(
+      byte[] bytes, Segment.Layout layout, Segment.Bounds bounds, BitSet listableBlocks) {
+    Segment segment = new Segment(lastNumber + 1, layout, bounds, Optional.of(listableBlocks));
     register(segment);
     unsynced.add(segment);
     storage.create(segment.name, bytes, layout.bytes());

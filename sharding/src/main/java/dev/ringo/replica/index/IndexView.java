@@ -63,6 +63,11 @@ public record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> r
       }
 
       @Override
+      public Iterator<IndexedEntry> forListing(byte[] key, long position) {
+        return search(index -> index.forListing(key, position, isSearched));
+      }
+
+      @Override
       public Iterator<IndexedEntry> ofKey(byte[] key, long position, KeySearch.Order order) {
         return map(
             search(index -> index.find(key, position, order)), posting -> posting.toEntry(key));
