@@ -25,6 +25,9 @@ public final class DeadEntries {
   /** The last entry that replaced the tags of each version, by the version's origin. */
   private final Map<EntryId, EntryId> lastTags = new HashMap<>();
 
+  /** The origins of the versions with a removal after the last change of their lock. */
+  private final Set<EntryId> removed = new HashSet<>();
+
   private Optional<EntryId> lastDeletion = Optional.empty();
 
   /** Computed when it is first needed after an entry. */
@@ -34,7 +37,7 @@ public final class DeadEntries {
   public DeadEntries(Collection<ObjectEntry> candidates) {
     for (ObjectEntry entry : candidates) {
       subjects.add(entry.origin());
-      taggedBy(entry).or(() -> Upload.idOf(entry)).ifPresent(subjects::add);
+      entry.attributes().target().or(() -> Upload.idOf(entry)).ifPresent(subjects::add);
     }
   }
 
@@ -65,7 +68,10 @@ public final class DeadEntries {
     deadParts = Optional.empty();
     if (entry.kind() == EntryKind.DELETION) {
       lastDeletion = Optional.of(entry.id());
+    } else if (entry.kind() == EntryKind.REMOVAL) {
+      entry.attributes().target().filter(subjects::contains).ifPresent(removed::add);
     }
+    lockedBy(entry).ifPresent(removed::remove);
     taggedBy(entry)
         .filter(subjects::contains)
         .ifPresent(target -> lastTags.put(target, entry.id()));
@@ -74,6 +80,26 @@ public final class DeadEntries {
   /** Other updates, such as those of locks, can decide whether a removal takes effect. */
   private static Optional<EntryId> taggedBy(ObjectEntry entry) {
     return entry.attributes().target().filter(any -> entry.attributes().updatesOnlyTags());
+  }
+
+  private static Optional<EntryId> lockedBy(ObjectEntry entry) {
+    boolean isLock = entry.kind() == EntryKind.UPDATE && !entry.attributes().updatesOnlyTags();
+    return isLock ? entry.attributes().target() : Optional.empty();
+  }
+
+  /**
+   * Whether a candidate stays only as evidence: the manifest or a lock of a version that has ended.
+   * Listings need not see it, since only a later listable entry can reinstate the version.
+   */
+  public boolean isObsolete(ObjectEntry entry) {
+    return entry.kind() == EntryKind.MANIFEST
+        ? !history.isLive(entry)
+        : lockedBy(entry).filter(it -> removed.contains(it) && !history.isLive(it)).isPresent();
+  }
+
+  /** Whether a candidate is dead or obsolete. */
+  public boolean isGarbage(ObjectEntry entry) {
+    return contains(entry) || isObsolete(entry);
   }
 
   /** Whether a candidate that was added is dead. */

@@ -118,9 +118,11 @@ public final class ObjectHistory {
 
   /** Whether a tracked entry that was added is a version, and is neither removed nor replaced. */
   public boolean isLive(ObjectEntry entry) {
-    EntryId origin = entry.origin();
-    return entry.kind().isVersion()
-        && versions.containsKey(origin)
+    return entry.kind().isVersion() && isLive(entry.origin());
+  }
+
+  boolean isLive(EntryId origin) {
+    return versions.containsKey(origin)
         && !removed.contains(origin)
         && (!superseded.contains(origin) || lockRevision(origin) > 0);
   }

@@ -135,6 +135,33 @@ final class DeadEntriesTest {
     assertThat(deadIn(log)).containsExactly(completed, aborted);
   }
 
+  private List<ObjectEntry> obsolete() {
+    return log.stream()
+        .filter(
+            entry -> {
+              DeadEntries dead = new DeadEntries(List.of(entry));
+              log.forEach(dead::add);
+              return dead.isObsolete(entry);
+            })
+        .toList();
+  }
+
+  @Test
+  void aManifestAndItsLockAreObsoleteOnlyAfterAnEffectiveRemoval() {
+    ObjectVersion version = new ObjectVersion(append(Attributes.of(EntryKind.MANIFEST)));
+    Attributes hold =
+        ObjectLock.of(version).withLegalHold(true).applyTo(Attributes.NONE).asUpdateOf(version);
+    ObjectEntry lock = append(hold);
+    append(Attributes.removalOf(version));
+    assertThat(obsolete()).as("the removal missed the lock").isEmpty();
+    append(Attributes.removalOf(ObjectHistory.of(log).versions().get(0)));
+    assertThat(obsolete()).containsExactly(version.entry(), lock);
+    append(hold);
+    assertThat(obsolete()).as("a salvaged lock reinstates the version").isEmpty();
+    log.remove(version.entry());
+    assertThat(obsolete()).as("another replica may still have it").isEmpty();
+  }
+
   @Test
   void anySubsetOfWhatWasEverDeadCanBeMissing() {
     for (int seed = 0; seed < 300; seed++) {

@@ -65,7 +65,7 @@ final class DataFileRemoval {
    */
   private static int rankOf(Path file, Set<String> derived) {
     String name = file.getFileName().toString();
-    if (derived.contains(name) || name.equals(Erasure.NAME)) {
+    if (derived.contains(name) || name.equals(Erasure.NAME) || name.equals(FileJournal.OBSOLETE)) {
       return 0;
     } else if (name.equals(RecoveryPoint.NAME) || name.startsWith(FileSnapshots.PREFIX)) {
       return 1;

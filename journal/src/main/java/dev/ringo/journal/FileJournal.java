@@ -40,6 +40,9 @@ public final class FileJournal extends AsyncWriteJournal {
   /** Prefix of quarantined directories. No persistence id maps to such a name. */
   public static final String QUARANTINE_PREFIX = "damaged.";
 
+  /** The name of the file that lists a data file's obsolete entries, and is removed with it. */
+  public static final String OBSOLETE = "obsolete";
+
   private static final Duration ERASE_TIMEOUT = Duration.ofMinutes(5);
 
   private final JournalFiles files = JournalFiles.get(context().system());

@@ -24,6 +24,7 @@ import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.proof.ChunkRoot;
@@ -42,8 +43,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -173,8 +176,13 @@ final class CompactionTest {
   void listingsSkipDeletedKeysAndAbortedUploads() {
     Bucket bucket = create("aged");
     MultipartUploads uploads = store.uploads(bucket);
-    put(bucket, "kept", 1);
+    join(upload(bucket, "kept"));
     join(uploads.create("open", Metadata.NONE));
+    // These keys end up in different blocks. Deleted later, they would be too little garbage.
+    join(
+        Source.range(1, 60)
+            .mapAsync(60, i -> leaveManifestAndLock(bucket, 10 * i + "y"))
+            .run(cluster.system(0)));
     // A block holds eight such keys, so the deletions fill 75 blocks, and so do the aborts.
     join(
         Source.range(1, 600)
@@ -208,6 +216,47 @@ final class CompactionTest {
                 store
                     .log()
                     .append(bucket.name(), Upload.indexKey(key), Content.EMPTY, Upload.endOf(id)));
+  }
+
+  private static CompletionStage<MultipartUploads.Completed> upload(Bucket bucket, String key) {
+    MultipartUploads uploads = store.uploads(bucket);
+    return uploads
+        .create(key, Metadata.NONE)
+        .thenCompose(id -> uploads.index().require(key, id))
+        .thenCompose(
+            upload ->
+                uploads
+                    .putPart(upload, 1, Content.of(content(2_000)), Attributes.NONE)
+                    .thenCompose(
+                        etag ->
+                            uploads.complete(
+                                key,
+                                upload.id(),
+                                new TreeMap<>(Map.of(1, etag)),
+                                (it, parts) -> it.attributes(),
+                                WriteOptions.DEFAULT)));
+  }
+
+  private static CompletionStage<ObjectStore.Deleted> leaveManifestAndLock(
+      Bucket bucket, String key) {
+    Attributes release =
+        new ObjectLock(Optional.empty(), Optional.of(false), 1).applyTo(Attributes.NONE);
+    return upload(bucket, key)
+        .thenCompose(any -> store.get(bucket, key, Optional.empty()))
+        .thenApply(found -> found.orElseThrow().version())
+        .thenCompose(
+            version ->
+                store
+                    .log()
+                    .append(
+                        bucket.name(),
+                        key.getBytes(UTF_8),
+                        Content.EMPTY,
+                        release.asUpdateOf(version).applyTo(Metadata.NONE))
+                    .thenCompose(
+                        any ->
+                            store.delete(
+                                bucket, key, Optional.of(version.id()), WriteOptions.DEFAULT)));
   }
 
   private static Stream<SealedKeyIndex> keyIndexes() {

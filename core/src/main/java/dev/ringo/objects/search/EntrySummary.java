@@ -15,8 +15,9 @@ import java.nio.ByteBuffer;
  *
  * @param subject the origin of the version or upload that the entry creates, changes or ends
  * @param upload the id of the multipart upload to which the entry belongs; 0 if there is none
+ * @param isObsolete whether this node has found that listings need not see the entry
  */
-public record EntrySummary(Role role, long id, long subject, long upload) {
+public record EntrySummary(Role role, long id, long subject, long upload, boolean isObsolete) {
 
   /**
    * An {@link dev.ringo.objects.EntryKind} with the attributes that decide its effect. The order is
@@ -54,6 +55,15 @@ public record EntrySummary(Role role, long id, long subject, long upload) {
   private static final int ROLE_MASK = 0x1f;
   private static final int HAS_SUBJECT = 0x20;
   private static final int HAS_UPLOAD = 0x40;
+  private static final int IS_OBSOLETE = 0x80;
+
+  public EntrySummary(Role role, long id, long subject, long upload) {
+    this(role, id, subject, upload, false);
+  }
+
+  public EntrySummary asObsolete() {
+    return new EntrySummary(role, id, subject, upload, true);
+  }
 
   /** Summarizes the current entry of a scan, even if its metadata is damaged. */
   public static EntrySummary of(EntryScan scan) {
@@ -94,7 +104,7 @@ public record EntrySummary(Role role, long id, long subject, long upload) {
   /** Writes the role and the id, and the other ids unless they have their defaults. */
   public void writeTo(ByteBuffer out) {
     int flags = (subject == id ? 0 : HAS_SUBJECT) | (upload == 0 ? 0 : HAS_UPLOAD);
-    out.put((byte) (role.code() | flags)).putLong(id);
+    out.put((byte) (role.code() | flags | (isObsolete ? IS_OBSOLETE : 0))).putLong(id);
     if (subject != id) {
       out.putLong(subject);
     }
@@ -108,7 +118,8 @@ public record EntrySummary(Role role, long id, long subject, long upload) {
     long id = in.getLong();
     long subject = (first & HAS_SUBJECT) == 0 ? id : in.getLong();
     long upload = (first & HAS_UPLOAD) == 0 ? 0 : in.getLong();
-    return new EntrySummary(ROLES[first & ROLE_MASK], id, subject, upload);
+    return new EntrySummary(
+        ROLES[first & ROLE_MASK], id, subject, upload, (first & IS_OBSOLETE) != 0);
   }
 
   /** Whether the entry is a version other than a delete marker. */
@@ -131,7 +142,7 @@ public record EntrySummary(Role role, long id, long subject, long upload) {
 
   /** Whether the entry can make an index list its key. A lock may keep another index's version. */
   public boolean isListable() {
-    return isCreation() || role == Role.LOCK || role == Role.UNKNOWN;
+    return !isObsolete && (isCreation() || role == Role.LOCK || role == Role.UNKNOWN);
   }
 
   boolean endsNullVersion() {

@@ -113,7 +113,7 @@ public final class IndexSearch {
         return true;
       }
       live.removeIf(entry::ends);
-      if (entry.isCreation()) {
+      if (entry.isListable()) {
         live.add(entry);
       }
       passed += live.isEmpty() ? 0 : 1;

@@ -10,6 +10,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.objects.Attributes;
+import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectHistory;
@@ -170,6 +171,48 @@ final class KeyHistoryTest {
             .applyTo(Attributes.NONE)
             .asUpdateOf(version)
         : Attributes.NONE.withTags(Map.of("step", "" + log.size())).asUpdateOf(version);
+  }
+
+  @Test
+  void aLiveKeyIsListedWithoutAnySubsetOfWhatWasEverObsolete() {
+    int marked = 0;
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      indexes.forEach(index -> index.records.clear());
+      List<ObjectEntry> log = new ArrayList<>();
+      for (int step = 0; step < 20; step++) {
+        Attributes next = randomEntry(log, random, true);
+        boolean isPut = next.kind() == EntryKind.VALUE;
+        log.add(append(KEY, isPut ? next.withKind(EntryKind.MANIFEST) : next).entry());
+        DeadEntries dead = new DeadEntries(log);
+        log.forEach(dead::add);
+        for (ObjectEntry entry : log) {
+          if (dead.isObsolete(entry) && random.nextBoolean()) {
+            indexes.forEach(index -> markObsolete(index, entry));
+            marked++;
+          }
+        }
+        if (!ObjectHistory.of(log).versions().isEmpty()) {
+          assertThat(indexes)
+              .as("seed %d", seed)
+              .anyMatch(it -> !new IndexSearch(it, 999).keys(NOTHING, NOTHING, 9).list().isEmpty());
+        }
+      }
+      assertThat(versions(history(), Positions.ALL, Order.NEWEST_FIRST, 99))
+          .as("seed %d", seed)
+          .isEqualTo(ObjectHistory.of(log).versions());
+    }
+    assertThat(marked).isGreaterThan(1_000);
+  }
+
+  private static void markObsolete(SortedIndex index, ObjectEntry entry) {
+    for (IndexedEntry it : List.copyOf(index.records.keySet())) {
+      if (it.summary().id() == entry.id().value()) {
+        byte[] frames = index.records.remove(it);
+        index.records.put(
+            new IndexedEntry(KEY, it.position(), it.summary().asObsolete(), 0), frames);
+      }
+    }
   }
 
   @Test

@@ -33,6 +33,7 @@ class ListingTest {
   private MemoryStorage storage;
   private LsmIndex index;
   private LongPredicate isChunkAccepted = chunk -> true;
+  private LongPredicate isObsolete = chunk -> false;
   private Runnable onRecord = () -> {};
   private int recordsVisited;
 
@@ -121,7 +122,12 @@ class ListingTest {
             new Source.Identity(1, 1, count));
     for (int i = 1; i <= count; i++) {
       EntrySummary summary = new EntrySummary(roles.apply(i), i, random.nextInt(2), 0);
-      writer.add(keys.apply(i).getBytes(UTF_8), i, i, 1, summary);
+      writer.add(
+          keys.apply(i).getBytes(UTF_8),
+          i,
+          i,
+          1,
+          isObsolete.test(chunk) ? summary.asObsolete() : summary);
     }
     writer.finish(false);
     index.flush();
@@ -154,8 +160,10 @@ class ListingTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"DELETION", "REMOVAL", "NULL_REMOVAL", "ABORT", "TAGS"})
+  @EnumSource(
+      names = {"DELETION", "REMOVAL", "NULL_REMOVAL", "ABORT", "TAGS", "NULL_VERSION", "LOCK"})
   void theWorkDoesNotGrowWithTheDeletedKeys(Role tombstone) {
+    isObsolete = chunk -> chunk > 0 && !TOMBSTONES.contains(tombstone);
     for (int deletedKeys : List.of(100, 5_000)) {
       start();
       addAgedBucket(deletedKeys, tombstone);
@@ -181,6 +189,7 @@ class ListingTest {
 
   @Test
   void skippingChangesNoListingOfRandomHistories() {
+    isObsolete = chunk -> random.nextInt(4) == 0;
     for (int history = 0; history < 30; history++) {
       start();
       for (int chunk = 0; chunk < 12; chunk++) {

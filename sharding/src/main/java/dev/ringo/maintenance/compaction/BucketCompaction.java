@@ -13,6 +13,7 @@ import dev.ringo.model.ScanCursor;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.GarbageGrowth;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.index.ObsoleteFile;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
@@ -46,7 +47,7 @@ final class BucketCompaction {
   private static final int MAX_PLANS = 256;
 
   /**
-   * The entries of a replica that were dead when the bucket ended at a position.
+   * The entries of a replica that were dead or obsolete when the bucket ended at a position.
    *
    * @param madeAt in elapsed nanoseconds
    * @param mayHurry whether the shorter delay of an urgent rule is enough
@@ -250,12 +251,13 @@ final class BucketCompaction {
   }
 
   private void plan(long chunk, PublishedReplica replica) {
-    GarbageSearch.Garbage garbage = search(replica, new BitSet());
+    GarbageSearch.Garbage garbage = search(replica, obsoleteFile(replica).read());
     boolean isRequested = ledger.of(chunk) >= GarbageLedger.REQUESTED;
     if (rule.isWorthwhile(garbage.bytes(), isRequested ? 0 : logBytes(replica))) {
       BitSet dead = garbage.indexes();
-      Plan plan =
-          new Plan(replica.replica(), dead, tracker.end(), now(), !mayBeRepeated(replica, dead));
+      boolean mayHurry = !mayBeRepeated(replica, dead);
+      dead.or(garbage.obsolete());
+      Plan plan = new Plan(replica.replica(), dead, tracker.end(), now(), mayHurry);
       plans.put(chunk, plan);
       due.remove(chunk);
       schedule(chunk, plan);
@@ -278,6 +280,10 @@ final class BucketCompaction {
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
 
     return new GarbageSearch(histories, replica, catalog.policy(bucket), planned).run();
+  }
+
+  private ObsoleteFile obsoleteFile(PublishedReplica replica) {
+    return new ObsoleteFile(actors.member().system(), replica);
   }
 
   private void record(long chunk, GarbageSearch.Garbage garbage) {
@@ -306,8 +312,13 @@ final class BucketCompaction {
     GarbageSearch.Garbage garbage = search(replica, plan.dead());
     BitSet dead = garbage.indexes();
     dead.and(plan.dead());
+    garbage.obsolete().and(plan.dead());
+    boolean needsReindexing = !garbage.obsolete().equals(obsoleteFile(replica).read());
+    if (needsReindexing) {
+      obsoleteFile(replica).write(garbage.obsolete());
+    }
     try {
-      if (!dead.isEmpty()
+      if ((needsReindexing || !dead.isEmpty())
           && !new ReplicaRewrite(actors, replica, dead)
               .run(() -> isApproved(chunk, plan) && catalog.policy(bucket).equals(policy))) {
         return false;

@@ -22,10 +22,11 @@ final class GarbageSearch {
    * The result of a search.
    *
    * @param indexes of the entries that may be removed
-   * @param bytes the garbage that they count as, without those whose removal is planned already
+   * @param obsolete the indexes of those that stay, but that listings may skip
+   * @param bytes the garbage that both count as, without those that are planned already
    * @param heldBytes further garbage, under a legal hold
    */
-  record Garbage(BitSet indexes, long bytes, long heldBytes) {}
+  record Garbage(BitSet indexes, BitSet obsolete, long bytes, long heldBytes) {}
 
   /** Limits the estimated memory of the entries of one key that are judged together. */
   private static final long MAX_SLICE_BYTES = 32 << 20;
@@ -38,10 +39,11 @@ final class GarbageSearch {
   private final BitSet planned;
 
   private final BitSet found = new BitSet();
+  private final BitSet obsolete = new BitSet();
   private long bytes;
   private long heldBytes;
 
-  /** Prepares a search. {@code planned} has the log indexes that are about to be removed. */
+  /** Prepares a search. {@code planned} has the log indexes that no longer count as garbage. */
   GarbageSearch(
       KeyHistories histories, PublishedReplica replica, RetentionPolicy policy, BitSet planned) {
     this.histories = histories;
@@ -72,7 +74,7 @@ final class GarbageSearch {
       }
     }
     histories.forEach(keys, this::judge);
-    return new Garbage(found, bytes, heldBytes);
+    return new Garbage(found, obsolete, bytes, heldBytes);
   }
 
   /** Judges a key's entries in slices of bounded size, each of which reads the history. */
@@ -111,13 +113,14 @@ final class GarbageSearch {
     own.forEachRemaining(dead::add);
     for (int index : slice.keySet()) {
       ObjectEntry entry = slice.get(index);
-      if (!dead.contains(entry)) {
+      boolean isObsolete = replica.stored().isOnDisk() && dead.isObsolete(entry);
+      if (!isObsolete && !dead.contains(entry)) {
         continue;
       }
       if (policy.holds(key)) {
         heldBytes += CompactionRule.garbageOf(entry);
       } else {
-        found.set(index);
+        (isObsolete ? obsolete : found).set(index);
         bytes += planned.get(index) ? 0 : CompactionRule.garbageOf(entry);
       }
     }

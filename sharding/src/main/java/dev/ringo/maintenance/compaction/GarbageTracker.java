@@ -225,11 +225,11 @@ record GarbageTracker(
     List<ObjectEntry> uncounted = new ArrayList<>();
     for (ObjectEntry entry : candidates) {
       if (entry.id().equals(first)) {
-        uncounted.removeIf(dead::contains);
+        uncounted.removeIf(dead::isGarbage);
       }
       dead.add(entry);
       uncounted.add(entry);
     }
-    uncounted.stream().filter(dead::contains).forEach(count);
+    uncounted.stream().filter(dead::isGarbage).forEach(count);
   }
 }

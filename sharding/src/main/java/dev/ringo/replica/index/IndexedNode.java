@@ -12,6 +12,7 @@ import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.Optional;
 
 /** What the key index needs to know of its node. Thread-safe. */
@@ -23,6 +24,9 @@ public interface IndexedNode {
 
   /** Syncs a chunk's data file if necessary, so that a power failure cannot move its entries. */
   void makeDurable(ChunkId chunk) throws IOException;
+
+  /** See {@link ObsoleteFile#read}. */
+  BitSet obsoleteIn(PublishedReplica replica);
 
   boolean isDeleted(DomainName domain);
 
@@ -61,6 +65,11 @@ public interface IndexedNode {
         if (store.onDisk()) {
           FileJournal.makeDurable(member.system(), chunk.directoryName());
         }
+      }
+
+      @Override
+      public BitSet obsoleteIn(PublishedReplica replica) {
+        return new ObsoleteFile(member.system(), replica).read();
       }
 
       @Override

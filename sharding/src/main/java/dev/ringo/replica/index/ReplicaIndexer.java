@@ -1,5 +1,6 @@
 package dev.ringo.replica.index;
 
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.KeyScan;
@@ -9,6 +10,7 @@ import dev.ringo.storage.lsm.Source;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -35,7 +37,16 @@ final class ReplicaIndexer {
   private record Retry(long due, long backoff) {}
 
   private record Build(
-      ChunkId chunk, Source.Identity identity, KeyScan scan, LsmIndex.SourceWriter writer) {}
+      ChunkId chunk,
+      Source.Identity identity,
+      KeyScan scan,
+      LsmIndex.SourceWriter writer,
+      BitSet obsolete) {
+    void add(byte[] key, long index, long offset, int length, EntrySummary entry) {
+      writer.add(
+          key, index, offset, length, obsolete.get((int) index) ? entry.asObsolete() : entry);
+    }
+  }
 
   private final IndexedNode node;
   private final LsmIndex index;
@@ -175,7 +186,8 @@ final class ReplicaIndexer {
     Source.Identity identity = IndexedReplica.identityOf(replica);
     long domain = LsmIndex.hashOf(replica.info().domain());
     LsmIndex.SourceWriter writer = index.begin(chunk, domain, replica.info().number(), identity);
-    return new Build(chunk, identity, new KeyScan(replica.seal()), writer);
+    return new Build(
+        chunk, identity, new KeyScan(replica.seal()), writer, node.obsoleteIn(replica));
   }
 
   private boolean advance(Build current, long now) {
@@ -189,7 +201,7 @@ final class ReplicaIndexer {
     }
     StoredLog log = replica.get().stored();
     try {
-      if (current.scan().advance(log, STEP_BYTES, current.writer()::add)) {
+      if (current.scan().advance(log, STEP_BYTES, current::add)) {
         node.makeDurable(chunk);
         current.writer().finish(current.scan().hasUnlistedEntries());
         build = Optional.empty();

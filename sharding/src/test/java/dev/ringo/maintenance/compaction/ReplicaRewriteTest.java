@@ -15,6 +15,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.Placeholder;
+import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileJournal;
@@ -33,6 +34,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.index.ObsoleteFile;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.request.object.Content;
 import dev.ringo.retention.RetentionPolicy;
@@ -321,6 +323,29 @@ final class ReplicaRewriteTest {
 
     eventually(() -> assertThat(local.health().report(List.of(replica)).damaged()).isZero());
     assertThat(Files.exists(own)).isNotEqualTo(compacts);
+  }
+
+  @Test
+  void obsoleteEntriesCountAfterARewriteOfTheirOwnLogAndAreDeletedWithIt() throws Exception {
+    ActorSystem<?> system = cluster.system(0);
+    DomainName bucket = fill(system, "obsolete", 1, 30_000);
+    BitSet indexes = BitSet.valueOf(new long[] {4});
+    ObsoleteFile before = new ObsoleteFile(system, closed(system, bucket));
+    before.write(indexes);
+    assertThat(before.read()).isEqualTo(new BitSet());
+    compact(system, bucket);
+    ObsoleteFile after = new ObsoleteFile(system, closed(system, bucket));
+    assertThat(after.read()).isEqualTo(indexes);
+
+    Path file = directoryOf(0, bucket).resolve(FileJournal.OBSOLETE);
+    String text = CheckedFile.read(file);
+    Files.writeString(file, Files.readString(file).replace("\n04", "\n06"));
+    assertThat(after.read()).as("damaged").isEqualTo(new BitSet());
+    CheckedFile.replace(file, text.replaceFirst(" ", " 1"));
+    assertThat(after.read()).as("of another seal").isEqualTo(new BitSet());
+
+    await(RingoClient.get(system).delete(bucket, AWAIT_TIMEOUT));
+    eventually(() -> assertThat(file.getParent()).doesNotExist());
   }
 
   @Test

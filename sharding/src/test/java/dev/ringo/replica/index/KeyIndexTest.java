@@ -92,6 +92,11 @@ class KeyIndexTest {
         }
 
         @Override
+        public BitSet obsoleteIn(PublishedReplica replica) {
+          return new BitSet();
+        }
+
+        @Override
         public boolean isDeleted(DomainName domain) {
           return isDeleted;
         }
