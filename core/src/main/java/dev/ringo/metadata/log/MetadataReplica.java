@@ -184,15 +184,15 @@ public final class MetadataReplica {
   }
 
   /**
-   * Starts a new cluster, with this store as its only voter.
+   * Starts a new cluster from an image, with this store as its only voter.
    *
    * @throws IllegalStateException on a client member, or if this member has a log
    */
-  public void bootstrap() {
+  public void bootstrap(MetadataImage first) {
     if (registrar.isEmpty() || !current().incarnation().equals(Incarnation.NONE)) {
       throw new IllegalStateException("only a store without a metadata log can start a cluster");
     }
-    closeOnFailure(() -> startIncarnation(MetadataImage.EMPTY));
+    closeOnFailure(() -> startIncarnation(first));
   }
 
   /**

@@ -20,6 +20,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.ProcessExited;
 import dev.ringo.journal.JournalException;
 import dev.ringo.metadata.image.Incarnation;
+import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.MetadataSnapshot;
@@ -217,7 +218,8 @@ final class LogActor {
 
   private void advance() {
     if (!hasLog() && mayBootstrap() && !mustWaitForSeeds()) {
-      replica.bootstrap();
+      Optional<InitialImage> initial = cluster.system().settings().setup().get(InitialImage.class);
+      replica.bootstrap(initial.map(InitialImage::take).orElse(MetadataImage.EMPTY));
     }
     if (hasLog()) {
       host.saveClusterId(replica.current().incarnation());

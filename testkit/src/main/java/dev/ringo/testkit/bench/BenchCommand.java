@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
       PeersBench.class,
       GrowthBench.class,
       VolumeBench.class,
+      MetadataBench.class,
       FailoverBench.class,
       DisturbancesBench.class,
       ScaleBench.class,

@@ -149,12 +149,27 @@ final class Processes {
     return lines;
   }
 
+  /**
+   * Starts a program with the JVM options of a {@link #node}. Its settings follow the arguments.
+   */
+  Process startNode(Class<?> main, List<String> arguments, String log) throws IOException {
+    NodeSpec node = node();
+    List<String> all = Stream.concat(arguments.stream(), node.settings().stream()).toList();
+    ProcessBuilder program = java(node.jvmOptions(), main.getName(), all);
+    program.environment().putAll(node.environment());
+    return program.redirectError(Redirect.appendTo(logs.resolve(log).toFile())).start();
+  }
+
   private Process start(String main, List<String> arguments, Redirect errors) throws IOException {
+    return java(jvmOptions(), main, arguments).redirectError(errors).start();
+  }
+
+  private static ProcessBuilder java(List<String> options, String main, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(jvmOptions());
+    command.addAll(options);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
     command.addAll(arguments);
-    return new ProcessBuilder(command).redirectError(errors).start();
+    return new ProcessBuilder(command);
   }
 }

@@ -2,6 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.Incarnation;
+import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.ring.StoreId;
@@ -250,7 +251,8 @@ final class MetadataScenario {
     world.runFor(strangers.isEmpty() ? 0 : 1000);
     strangers.forEach(MetadataNode::start);
     newest.ifPresentOrElse(
-        this::forgetUnreachable, () -> world.nodes.get(0).run(MetadataReplica::bootstrap));
+        this::forgetUnreachable,
+        () -> world.nodes.get(0).run(it -> it.bootstrap(MetadataImage.EMPTY)));
     world.runFor(5000);
     return wasServing && isServing();
   }

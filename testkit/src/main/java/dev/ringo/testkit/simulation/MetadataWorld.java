@@ -1,8 +1,8 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.LogSettings;
-import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.log.QuorumStatus;
 import java.time.Duration;
@@ -64,7 +64,7 @@ final class MetadataWorld {
     nodes.add(node);
     node.start();
     if (nodes.size() == 1) {
-      node.run(MetadataReplica::bootstrap);
+      node.run(it -> it.bootstrap(MetadataImage.EMPTY));
     }
     return node;
   }
