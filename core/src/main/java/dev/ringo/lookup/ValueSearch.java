@@ -20,7 +20,11 @@ public record ValueSearch(Mode mode, ChunkRange range, int maxBytes) {
     @CodecTag(1)
     FIRST,
     @CodecTag(2)
-    NEWEST
+    NEWEST;
+
+    public int maxValues() {
+      return this == ALL ? Integer.MAX_VALUE : 1;
+    }
   }
 
   public boolean isBackward() {

@@ -67,11 +67,6 @@ public record Membership(
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
-  /** Whether the first node for a chunk's replicas is responsive. */
-  public boolean isFirstNodeResponsive(ChunkId chunk) {
-    return !ring.isEmpty() && isResponsive(ring.placement(chunk, 1).get(0));
-  }
-
   /** Whether a node is waiting for replicas to move away, because it is leaving or full. */
   public boolean isDraining() {
     return ring.hasFullNodes()

@@ -63,12 +63,12 @@ import dev.ringo.request.admin.Erasures;
 import dev.ringo.request.admin.Fences;
 import dev.ringo.request.object.NativeReads;
 import dev.ringo.request.object.ObjectLog;
-import dev.ringo.request.read.ChunkReads;
+import dev.ringo.request.read.ChunkReader;
 import dev.ringo.request.read.DomainInfos;
-import dev.ringo.request.read.MinorityReads;
+import dev.ringo.request.read.Locator;
+import dev.ringo.request.read.MinorityAnswers;
 import dev.ringo.request.read.NodeLookups;
 import dev.ringo.request.read.Reads;
-import dev.ringo.request.read.SealedReads;
 import dev.ringo.request.scan.RecentScans;
 import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.request.scan.Scans;
@@ -129,12 +129,12 @@ public final class Services implements Extension {
     tables = new TableClient(member, local, requests);
     DomainInfos infos = new DomainInfos(catalog, chunks, tables);
 
-    MinorityReads minority = new MinorityReads(member, local, chunks);
-    ChunkReads chunkReads = new ChunkReads(member, local, requests, chunks, minority);
+    MinorityAnswers minority = new MinorityAnswers(member.log());
+    ChunkReader reader = new ChunkReader(member, local, requests, chunks);
     NodeLookups nodes = new NodeLookups(member, requests, lookups, chunks);
-    SealedReads sealed = new SealedReads(nodes, chunkReads, system.executionContext());
-    reads = new Reads(member, local, requests, chunks, gate, minority, sealed);
-    Scans pages = new Scans(chunks, chunkReads, member.view(), member.rpc(), catalog.states());
+    Locator locator = new Locator(chunks, nodes, reader, system.executionContext());
+    reads = new Reads(member, local, requests, chunks, gate, minority, locator);
+    Scans pages = new Scans(chunks, reader, member.view(), member.rpc(), catalog.states());
     scans =
         new ScanRequests(catalog, requests, gate, minority, reads, pages, new RecentScans(member));
 

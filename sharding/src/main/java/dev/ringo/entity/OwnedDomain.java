@@ -10,7 +10,6 @@ import dev.ringo.format.Frame;
 import dev.ringo.replica.ReserveRule;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.Request;
-import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.read.ReplicaReader.Read;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replica.store.ErasedKeys;
@@ -245,19 +244,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   private void read(Read get, long upTo, long chunks) {
     List<ReplicaId> reachable = chunk.holders(upTo);
-    Optional<PublishedReplica> local =
-        chunk
-            .local()
-            .inMemory(info.id())
-            .filter(
-                replica ->
-                    !get.needsSortedKeys()
-                        && reachable.contains(replica.replica())
-                        && get.replica().orElse(replica.replica()).equals(replica.replica()));
-    if (local.isPresent()) {
-      Read read = get.forReplica(local.get().replica(), upTo, chunks);
-      chunk.transport().tell(get.replyTo(), ReplicaReader.execute(local.get(), read, erasedKeys));
-    } else if (reachable.isEmpty()) {
+    if (reachable.isEmpty()) {
       get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else {
       Membership members = chunk.view().membership();

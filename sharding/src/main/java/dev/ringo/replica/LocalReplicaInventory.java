@@ -230,11 +230,6 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     return self.filter(NodeStore::onDisk).isEmpty();
   }
 
-  /** Returns this node's replica of a chunk, if it can be read without waiting for a disk. */
-  public Optional<PublishedReplica> inMemory(ChunkId chunk) {
-    return replicaOf(chunk).filter(replica -> areInMemory());
-  }
-
   @Override
   public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
     return Optional.ofNullable(published.get(chunk));

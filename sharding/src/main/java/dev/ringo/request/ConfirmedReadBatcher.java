@@ -1,5 +1,6 @@
 package dev.ringo.request;
 
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.read.OwnedReadReply;
 import dev.ringo.replica.read.OwnedReadRequest;
 import dev.ringo.replica.read.OwnedReadRequest.OwnedValues;
@@ -14,7 +15,6 @@ import dev.ringo.rpc.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 
 /**
  * Batches linearizable reads, which the client confirms itself in one round trip. If that fails,
@@ -66,7 +66,7 @@ public abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   /** Returns the request to the owner's node. */
   protected OwnedReadRequest requestFor(long requestId, List<byte[]> requestedKeys) {
     return new OwnedReadRequest(
-        chunk, requestedKeys, requestId, messenger().replyTo(), OptionalInt.empty());
+        chunk, requestedKeys, requestId, messenger().replyTo(), Mode.NEWEST);
   }
 
   /** Completes the reads with a confirmed reply. */

@@ -19,7 +19,7 @@ public interface Messenger {
   /** Sends a message to the replicas on a node; drops it if the node is not a member. */
   void toReplicas(NodeId node, ReplicaReader.Command command);
 
-  /** Sends a read to its {@link OwnedReadRequest#target}; drops it if there is no node. */
+  /** Sends a read to the node of its chunk's owner; drops it if there is no node. */
   void toOwnersNode(OwnedReadRequest read);
 
   /** Returns the actor that receives the replies to all requests. */

@@ -196,7 +196,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   public void toOwnersNode(OwnedReadRequest read) {
     Ring ring = membership().ring();
     if (!ring.isEmpty()) {
-      rpc.<OwnedReadRequest>actorOn(read.target(ring), OwnedReader.nameFor(read.chunk()))
+      rpc.<OwnedReadRequest>actorOn(
+              ring.ownerOf(read.chunk().shard()), OwnedReader.nameFor(read.chunk()))
           .ifPresent(reader -> transport.tell(reader, read));
     }
   }

@@ -21,6 +21,7 @@ import java.util.PrimitiveIterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -172,13 +173,18 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return found;
   }
 
-  Found ofKey(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
-    int hash = Frame.crcOf(selection.key());
+  Found ofKey(
+      Selection selection,
+      long from,
+      long upTo,
+      int maxEntries,
+      int maxBytes,
+      Predicate<Frame> isErased) {
     IntSupplier walk = index.walk(selection.key(), (int) from - 1, (int) upTo - 1);
     if (selection.kind() == Selection.Kind.KEY) {
-      return collect(selection, hash, walk, maxEntries, maxBytes);
+      return collect(selection, isErased, walk, maxEntries, maxBytes);
     }
-    Found newest = collect(selection, hash, reversed(walk), 1, maxBytes);
+    Found newest = collect(selection, isErased, reversed(walk), 1, maxBytes);
     // An entry that does not fit may be erased, so the retry must include the earlier ones.
     return new Found(newest.frames(), newest.frames().isEmpty() && newest.next() > 0 ? from : 0);
   }
@@ -191,7 +197,12 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   }
 
   private Found collect(
-      Selection selection, int hash, IntSupplier walk, int maxEntries, int maxBytes) {
+      Selection selection,
+      Predicate<Frame> isErased,
+      IntSupplier walk,
+      int maxEntries,
+      int maxBytes) {
+    int hash = Frame.crcOf(selection.key());
     List<byte[]> frames = new ArrayList<>();
     long bytes = 0;
     for (int slot = walk.getAsInt(); slot != LogIndex.NONE; slot = walk.getAsInt()) {
@@ -204,7 +215,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
         // Either another key has the same hash, or this key is damaged, and the next line fails.
         readChecked(slot, frame::key);
         continue;
-      } else if (!selection.times().contains(frame.id())) {
+      } else if (!selection.times().contains(frame.id()) || isErased.test(frame)) {
         continue;
       }
       if (bytes + EntryHead.omittedBytes(head) > maxBytes) {

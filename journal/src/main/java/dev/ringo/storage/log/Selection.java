@@ -4,6 +4,7 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.objects.search.IndexSearch;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
@@ -44,10 +45,7 @@ public record Selection(
     @CodecTag(2)
     KEYS,
 
-    /**
-     * Like {@link #KEY}, but the reply may omit all entries except the last. Only for nodes that
-     * support the key index.
-     */
+    /** Like {@link #KEY}, but only the last entry. */
     @CodecTag(3)
     NEWEST,
 
@@ -90,8 +88,8 @@ public record Selection(
     return new Selection(Kind.KEY, key, NOTHING, times);
   }
 
-  public static Selection newestOfKey(byte[] key, TimeSpan times) {
-    return new Selection(Kind.NEWEST, key, NOTHING, times);
+  public static Selection of(byte[] key, Mode mode, TimeSpan times) {
+    return new Selection(mode == Mode.NEWEST ? Kind.NEWEST : Kind.KEY, key, NOTHING, times);
   }
 
   /** Selects the keys that begin with a prefix and come after another key. */

@@ -363,6 +363,17 @@ public final class StoredLog implements LocalLog {
 
   /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
   public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
+    return find(selection, from, upTo, maxEntries, maxBytes, entry -> false);
+  }
+
+  /** Like the other {@code find}. A read of a key skips the entries that are yet to be erased. */
+  public Found find(
+      Selection selection,
+      long from,
+      long upTo,
+      int maxEntries,
+      int maxBytes,
+      Predicate<Frame> isErased) {
     TimeSpan times = selection.times();
     // The timestamp of a lost entry is unknown, so the scan must not skip it.
     boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);
@@ -370,7 +381,7 @@ public final class StoredLog implements LocalLog {
     long last = isLimited ? Math.min(upTo, index.endBefore(times.until())) : upTo;
     if (!selection.isScan()) {
       checkKeysAreKnown();
-      return scan(LogScan.ONE_ENTRY).ofKey(selection, first, last, maxEntries, maxBytes);
+      return scan(LogScan.ONE_ENTRY).ofKey(selection, first, last, maxEntries, maxBytes, isErased);
     }
     return from < first && first <= last
         ? new Found(List.of(), first)

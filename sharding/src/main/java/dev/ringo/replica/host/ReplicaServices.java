@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
-import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeResources;
@@ -17,7 +16,6 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -53,14 +51,10 @@ public final class ReplicaServices {
             isOnDisk ? DISK_READERS : 0),
         ReplicaReader.NAME,
         Props.empty());
-    ChunkStates states = member.catalog().states();
     OwnedReader.start(
         member,
         node.erased(),
-        chunk ->
-            Optional.ofNullable(readable.apply(chunk))
-                .filter(it -> !it.mayHaveDiverged(chunk, states))
-                .orElse(null),
+        readable,
         local.owned(),
         isOnDisk
             ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))

@@ -4,6 +4,8 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.NodeHits;
+import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.Reply;
 import java.util.List;
@@ -61,5 +63,9 @@ public record LookupReply(long request, Coverage.Update coverage, List<Result> r
    * says.
    */
   @CodecTag(2)
-  public record Keys(List<byte[]> frames, boolean hasMore) implements Result {}
+  public record Keys(List<byte[]> frames, boolean hasMore) implements Result {
+    public ReadReply toReply() {
+      return new ReadReply(0, ReadStatus.OK, frames, hasMore ? 1 : 0, 0, 0);
+    }
+  }
 }

@@ -6,18 +6,15 @@ import dev.ringo.rpc.Reply;
 import java.util.Optional;
 
 /**
- * The reply to an {@link OwnedReadRequest}. Unless it is from a closed replica, it is valid only if
- * other replicas confirm the epoch: see {@link dev.ringo.replication.ConfirmedRead}.
+ * The reply to an {@link OwnedReadRequest}. It is valid only if other replicas confirm the epoch:
+ * see {@link dev.ringo.replication.ConfirmedRead}.
  */
 public sealed interface OwnedReadReply extends DataMessage, Reply
-    permits OwnedReadRequest.OwnedValues,
-        OwnedReadRequest.OwnedEntries,
-        OwnedReadRequest.ReadIndex {
+    permits OwnedReadRequest.OwnedValues, OwnedReadRequest.OwnedEntries {
 
   /**
    * Returns the epoch and the replicas that have to confirm it; empty if the node has no owner of
-   * the chunk, or no replica that has all committed entries and can answer, or if a closed replica
-   * answers.
+   * the chunk, or no replica that has all committed entries and can answer.
    */
   Optional<ReadBasis> basis();
 }

@@ -1,6 +1,5 @@
 package dev.ringo.replica.read;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
@@ -11,6 +10,7 @@ import dev.ringo.replica.store.OwnedLogs;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.rpc.DataTransport;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -40,65 +40,28 @@ public final class OwnedReader {
       Function<ChunkId, PublishedReplica> published,
       OwnedLogs owned,
       Executor disk) {
-    for (int i = 0; i < READERS; i++) {
-      member
-          .system()
-          .systemActorOf(create(member, erased, published, owned, disk), NAME + i, Props.empty());
-    }
-  }
-
-  private static Behavior<OwnedReadRequest> create(
-      MemberServices member,
-      ErasedKeys erased,
-      Function<ChunkId, PublishedReplica> published,
-      OwnedLogs owned,
-      Executor disk) {
+    DataTransport transport = member.transport();
     Behavior<OwnedReadRequest> behavior =
-        Behaviors.receive(
-            (context, read) -> {
-
+        Behaviors.receiveMessage(
+            read -> {
               // The log has to be looked up first, or the replica may be missing the newest
               // entries.
-              Optional<OwnedLog> log = logFor(read, owned);
+              Optional<OwnedLog> log = owned.read(read.chunk());
               PublishedReplica replica = published.apply(read.chunk());
-              if (log.isEmpty() || !tryDelegate(member, read, log.get(), replica)) {
-                Executor reader =
-                    replica == null || replica.info().isTable() || read.keys().isEmpty()
-                        ? Runnable::run
-                        : disk;
-                reader.execute(
-                    () ->
-                        member
-                            .transport()
-                            .tell(
-                                read.replyTo(),
-                                read.execute(log, published.apply(read.chunk()), erased)));
-              }
+              boolean isQuick =
+                  replica == null || replica.info().isTable() || read.keys().isEmpty();
+              Executor reader = isQuick ? Runnable::run : disk;
+              reader.execute(
+                  () ->
+                      transport.tell(
+                          read.replyTo(),
+                          read.execute(log, published.apply(read.chunk()), erased)));
               return Behaviors.same();
             });
-    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
-  }
-
-  private static Optional<OwnedLog> logFor(OwnedReadRequest read, OwnedLogs owned) {
-    // Reads of a closed replica must not keep the chunk's owner alive.
-    return read.closedBytes().isPresent()
-        ? Optional.empty()
-        : read.delegated()
-            .map(OwnedReadRequest.ReadIndex::log)
-            .orElseGet(() -> owned.read(read.chunk()));
-  }
-
-  /** Passes a read on to a random in-sync replica, unless that is this node's. */
-  private static boolean tryDelegate(
-      MemberServices member, OwnedReadRequest read, OwnedLog log, PublishedReplica own) {
-    Optional<OwnedReadRequest> delegated = read.delegate(log, own);
-    Optional<ActorRef<OwnedReadRequest>> reader =
-        delegated
-            .filter(any -> log.replicas().size() > 1)
-            .flatMap(any -> member.view().membership().anyOf(log.replicas()))
-            .filter(chosen -> !chosen.equals(own.replica()))
-            .flatMap(chosen -> member.rpc().actorOn(chosen.node(), nameFor(read.chunk())));
-    reader.ifPresent(it -> member.transport().tell(it, delegated.orElseThrow()));
-    return reader.isPresent();
+    Behavior<OwnedReadRequest> supervised =
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+    for (int i = 0; i < READERS; i++) {
+      member.system().systemActorOf(supervised, NAME + i, Props.empty());
+    }
   }
 }

@@ -451,22 +451,13 @@ public final class ReplicaReader {
           max,
           bytes);
     }
-    boolean keepPositions = selection.isScan();
-    long from = read.from();
-    StoredLog.Found found;
-    List<byte[]> visible;
-    do {
-      found = replica.stored().find(selection, from, upTo, max, bytes);
-      visible = erased.without(chunk, found.frames(), keepPositions);
-      if (selection.kind() == Selection.Kind.NEWEST) {
-        // If the newest entry is erased, an earlier one with a later timestamp may not be.
-        selection = Selection.ofKey(selection.key(), selection.times());
-      } else {
-        from = found.next();
-      }
-      // An empty reply would mean that the next entry is too large for it.
-    } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
-    return new StoredLog.Found(visible, found.next());
+    StoredLog.Found found =
+        replica
+            .stored()
+            .find(selection, read.from(), upTo, max, bytes, entry -> erased.isErased(chunk, entry));
+    return selection.isScan()
+        ? new StoredLog.Found(erased.without(chunk, found.frames(), true), found.next())
+        : found;
   }
 
   private Behavior<Command> onReadTable(TableReadRequest read) {

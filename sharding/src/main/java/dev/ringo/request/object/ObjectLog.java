@@ -9,7 +9,6 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
-import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
@@ -56,7 +55,6 @@ import dev.ringo.request.write.Precondition;
 import dev.ringo.request.write.PutChecks;
 import dev.ringo.request.write.Puts;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -448,9 +446,7 @@ public final class ObjectLog {
     long index = Positions.indexOf(head.position());
     int bytes = head.frames().length + EntryHead.omittedBytes(head.scan());
     ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, bytes);
-    ReadRequest template =
-        new ReadRequest(
-            domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);
+    ReadRequest template = ReadRequest.ofKey(domain, key, Mode.FIRST, options.atAnyTime());
     return page(() -> reads.next(template, List.of(entry), Optional.empty()))
         .thenApply(
             found ->

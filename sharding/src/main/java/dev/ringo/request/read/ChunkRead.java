@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -49,52 +50,55 @@ public sealed interface ChunkRead {
     ChunkHits<Value> hits(long chunk) {
       return new ChunkHits<>(chunk, values, next, 0);
     }
+  }
 
-    /** Keeps only the last {@code count} values. */
-    Values last(int count) {
-      List<Value> kept = values.subList(Math.max(0, values.size() - count), values.size());
-      return new Values(List.copyOf(kept), next, upTo, chunks, mayBeIncomplete);
-    }
+  /** What the sorted keys of some chunks answer to a listing or to searches. */
+  sealed interface IndexPage extends Result {
+    /** Adds the answer of other chunks to the same request. */
+    IndexPage merge(IndexPage other, ReadRequest request);
 
-    /** Adds the values that follow, or returns the failure to read them. */
-    ChunkRead with(ChunkRead following) {
-      if (following instanceof Values more) {
-        List<Value> all = new ArrayList<>(values);
-        all.addAll(more.values);
-        return new Values(
-            all, more.next, more.upTo, more.chunks, mayBeIncomplete || more.mayBeIncomplete);
-      }
-      return following;
+    /** Drops what would be wrong if another answer had the other chunks too. */
+    default IndexPage inChunks(LongPredicate isTaken) {
+      return this;
     }
   }
 
-  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {
-
-    /** Returns the first keys of both pages, at most {@code max}. */
-    Keys merge(Keys other, int max) {
+  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements IndexPage {
+    /** Returns the first keys of both pages. */
+    @Override
+    public Keys merge(IndexPage other, ReadRequest request) {
       return new Keys(
-          KeyPage.merged(List.of(page, other.page), max),
-          Math.max(chunks, other.chunks),
-          mayBeIncomplete || other.mayBeIncomplete);
+          KeyPage.merged(List.of(page, ((Keys) other).page), request.maxEntries()),
+          Math.max(chunks, other.chunks()),
+          mayBeIncomplete || other.mayBeIncomplete());
     }
   }
 
   /** The matches of the first searches of a request. */
-  record Searched(List<Matches> results, long chunks, boolean mayBeIncomplete) implements Result {
-
+  record Searched(List<Matches> results, long chunks, boolean mayBeIncomplete)
+      implements IndexPage {
     static Searched nothing(List<KeySearch> searches, long chunks, boolean mayBeIncomplete) {
       return new Searched(
           Collections.nCopies(searches.size(), Matches.NONE), chunks, mayBeIncomplete);
     }
 
     /** Merges the results of the searches that both have answered. */
-    Searched merge(Searched other, List<KeySearch> searches) {
+    @Override
+    public Searched merge(IndexPage other, ReadRequest request) {
+      List<Matches> others = ((Searched) other).results;
+      List<KeySearch> searches = request.selection().searches();
       return new Searched(
-          IntStream.range(0, Math.min(results.size(), other.results.size()))
-              .mapToObj(i -> results.get(i).merge(other.results.get(i), searches.get(i)))
+          IntStream.range(0, Math.min(results.size(), others.size()))
+              .mapToObj(i -> results.get(i).merge(others.get(i), searches.get(i)))
               .toList(),
-          Math.max(chunks, other.chunks),
-          mayBeIncomplete || other.mayBeIncomplete);
+          Math.max(chunks, other.chunks()),
+          mayBeIncomplete || other.mayBeIncomplete());
+    }
+
+    @Override
+    public Searched inChunks(LongPredicate isTaken) {
+      return new Searched(
+          results.stream().map(it -> it.inChunks(isTaken)).toList(), chunks, mayBeIncomplete);
     }
   }
 
@@ -171,29 +175,32 @@ public sealed interface ChunkRead {
    * Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit, or has an
    * erased entry because its node lags behind the metadata log.
    */
-  static Optional<ChunkRead> of(ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
-    return of(read, reply, false, isErased);
-  }
-
   static Optional<ChunkRead> of(
       ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
     try {
-      return Optional.of(
-          switch (read.selection().kind()) {
-            case KEY, NEWEST -> decodeValues(read, reply, mayBeIncomplete, isErased);
-            case ALL, HEADS -> decodeEntries(read, reply, mayBeIncomplete, isErased);
-            case SEARCHES ->
-                new Searched(
-                    matchesOf(read, reply.frames(), isErased), reply.chunks(), mayBeIncomplete);
-            case KEYS ->
-                new Keys(
-                    keysOf(reply.frames(), reply.next() > 0, isErased),
-                    reply.chunks(),
-                    mayBeIncomplete);
-          });
+      return Optional.of(decode(read, reply, mayBeIncomplete, isErased));
     } catch (DamagedEntryException e) {
       return Optional.empty();
     }
+  }
+
+  /** Like {@link #of}, but throws {@link DamagedEntryException}. */
+  static ChunkRead decode(
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
+    List<byte[]> frames = reply.frames();
+    long chunks = reply.chunks();
+    return switch (read.selection().kind()) {
+      case KEY, NEWEST ->
+          new Values(
+              valuesOf(read, frames, isErased),
+              reply.next(),
+              reply.upTo(),
+              chunks,
+              mayBeIncomplete);
+      case ALL, HEADS -> decodeEntries(read, reply, mayBeIncomplete, isErased);
+      case SEARCHES -> new Searched(matchesOf(read, frames, isErased), chunks, mayBeIncomplete);
+      case KEYS -> new Keys(keysOf(frames, reply.next() > 0, isErased), chunks, mayBeIncomplete);
+    };
   }
 
   /** Decodes a key's entries; throws {@link DamagedEntryException} if one is corrupt or erased. */
@@ -206,13 +213,14 @@ public sealed interface ChunkRead {
   }
 
   /** Like {@link #valuesOf}, for a listing. */
-  static KeyPage keysOf(List<byte[]> frames, boolean hasMore, Predicate<Frame> isErased) {
+  private static KeyPage keysOf(List<byte[]> frames, boolean hasMore, Predicate<Frame> isErased) {
     frames.forEach(frame -> checkNotErased(Frame.at(frame, 0), isErased));
     return KeyPage.ofFrames(frames, hasMore);
   }
 
   /** Like {@link #valuesOf}, for searches. */
-  static List<Matches> matchesOf(ReadRequest read, List<byte[]> frames, Predicate<Frame> isErased) {
+  private static List<Matches> matchesOf(
+      ReadRequest read, List<byte[]> frames, Predicate<Frame> isErased) {
     List<Matches> results = Matches.fromFrame(frames.get(0));
     for (int i = 0; i < results.size(); i++) {
       byte[] key = read.selection().searches().get(i).key();
@@ -222,12 +230,6 @@ public sealed interface ChunkRead {
       }
     }
     return results;
-  }
-
-  private static ChunkRead decodeValues(
-      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
-    List<Value> values = valuesOf(read, reply.frames(), isErased);
-    return new Values(values, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
   }
 
   /**

@@ -1,35 +1,35 @@
 package dev.ringo.request.read;
 
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.model.Failure;
 import dev.ringo.replica.read.OwnedReadReply;
 import dev.ringo.replica.read.OwnedReadRequest;
 import dev.ringo.replica.read.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
-import dev.ringo.replica.read.ReplicaReader.ReadStatus;
+import dev.ringo.replication.OwnedLog;
 import dev.ringo.request.ConfirmedReadBatcher;
 import dev.ringo.request.KeyRead;
 import dev.ringo.request.Messenger;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
- * Batches a client's gets from the newest chunk of a domain. Without a confirmed reply, a get
- * completes with {@link ReadStatus#UNAVAILABLE}, and its caller must ask the owner.
+ * Confirms the commit index of a domain's newest chunk for all waiting gets. Without a
+ * confirmation, the result is empty, and the caller must ask the owner.
  */
-final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
+final class GetBatcher extends ConfirmedReadBatcher<Optional<GetBatcher.Confirmed>> {
 
-  /** Identifies a batcher, whose gets all have the same value limit. */
-  record Key(DomainName domain, long number, int max, boolean isNewest) {}
+  /** Identifies a batcher. A member that reads its own replica needs no values. */
+  record Key(ChunkId chunk, Mode mode, boolean needsValues) {}
 
-  private static final ReadReply NOT_CONFIRMED = ReadReply.failed(0, ReadStatus.UNAVAILABLE);
+  /** The owner's log, and the key's values in it if they are needed. */
+  record Confirmed(OwnedLog log, Optional<ReadReply> reply) {}
 
   private final Key key;
 
   GetBatcher(Key key, Messenger messenger) {
-    super(ChunkId.of(key.number(), key.domain()), false, messenger);
+    super(key.chunk(), false, messenger);
     this.key = key;
   }
 
@@ -37,32 +37,32 @@ final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
   protected OwnedReadRequest requestFor(long requestId, List<byte[]> keys) {
     return new OwnedReadRequest(
         chunk(),
-        keys,
+        key.needsValues() ? keys : List.of(),
         requestId,
         messenger().replyTo(),
-        OptionalInt.of(key.max()),
-        OptionalInt.empty(),
-        key.isNewest(),
-        Optional.empty());
+        key.mode());
   }
 
   @Override
   protected void onConfirmed(OwnedReadReply reply) {
-    List<ReadReply> found = ((OwnedEntries) reply).found();
-    List<KeyRead<ReadReply>> reads = takeBatch();
-    for (int i = 0; i < found.size(); i++) {
-      complete(reads.get(i), found.get(i));
+    OwnedEntries entries = (OwnedEntries) reply;
+    List<KeyRead<Optional<Confirmed>>> reads = takeBatch();
+    int answered = key.needsValues() ? entries.found().size() : reads.size();
+    for (int i = 0; i < answered; i++) {
+      Optional<ReadReply> found =
+          key.needsValues() ? Optional.of(entries.found().get(i)) : Optional.empty();
+      complete(reads.get(i), entries.log().map(log -> new Confirmed(log, found)));
     }
-    requeue(reads.subList(found.size(), reads.size()).stream().filter(r -> !r.isDone()).toList());
+    requeue(reads.subList(answered, reads.size()).stream().filter(r -> !r.isDone()).toList());
   }
 
   @Override
   protected void askOwner(long request, List<byte[]> keys) {
-    takeBatch().forEach(read -> complete(read, NOT_CONFIRMED));
+    takeBatch().forEach(read -> complete(read, Optional.empty()));
   }
 
   @Override
-  protected ReadReply failed(KeyRead<ReadReply> read, Failure failure) {
-    return NOT_CONFIRMED;
+  protected Optional<Confirmed> failed(KeyRead<Optional<Confirmed>> read, Failure failure) {
+    return Optional.empty();
   }
 }

@@ -1,7 +1,5 @@
 package dev.ringo.request.read;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.IncompleteChunks;
 import dev.ringo.lookup.ValuePage;
@@ -16,25 +14,17 @@ import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.objects.search.Positions;
-import dev.ringo.request.KnownChunks;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Reads a key's values, or a page of keys, from a whole domain: the open chunk through its owner,
- * and the sealed chunks through {@link SealedReads}. No step iterates over the chunks.
+ * Turns what the {@link Locator} finds into answers. One that missing nodes could change says so,
+ * or fails with a {@link ReadException}.
  */
-public record Gets(
-    KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterView view, Reads laterPages) {
+public record Gets(Locator locator, ClusterView view, Reads laterPages) {
 
   /** The size of a page of keys among deleted ones. */
   public static final int MAX_KEYS = 4096;
@@ -63,237 +53,72 @@ public record Gets(
           "missing nodes may have an earlier or a newer value:"
               + " start or forget them, get all known values, or allow a partial result");
 
-  /** How a forward search reads the parts of a domain, and joins their results in order. */
-  private record Parts<T>(
-      Function<ChunkRange, CompletionStage<T>> ofSealed,
-      BiFunction<ReadRequest, ChunkRead.Result, T> ofOpen,
-      BinaryOperator<T> join) {}
-
   /** Returns the first page of a key's values, or only its first or its newest value. */
-  CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, GetOptions options, ReplyBudget budget) {
-
-    long end = chunks.of(domain);
-    int max = mode == Mode.FIRST ? 1 : Integer.MAX_VALUE;
-    Selection selection = Selection.ofKey(key, options.times());
-    boolean isOnlyChunk = end - chunks.first(domain) == 1;
-    ReadRequest template =
-        new ReadRequest(domain, 0, selection, 1, 0, max, FIRST_BYTES, isOnlyChunk, options);
-    Parts<ValuePage<Value>> parts =
-        new Parts<>(
-            range -> sealed.values(template, mode, range, budget),
-            Gets::pageOf,
-            ValuePage::followedBy);
-    long from = chunks.isUnindexed(domain) ? end - 1 : 0;
-    CompletionStage<ValuePage<Value>> search =
-        (mode == Mode.NEWEST
-                ? newest(template, budget)
-                : readFrom(from, end, template, parts, budget))
-            .thenCompose(page -> fill(page, template, mode, budget));
-    return checked(template, search, page -> page.mayBeIncomplete(mode))
-        .thenApply(page -> answer(page, template, mode))
-        .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
+  CompletionStage<ValuesResult<Value>> get(ReadRequest get, ReplyBudget budget) {
+    return locator.values(get, budget).thenApply(found -> answer(found.page(), get));
   }
 
-  /** A key's first value, if it has one up to an index of the newest chunk. */
-  public record Probe(ValuePage<Value> page, long chunk, long index) {
-
-    Probe with(ValuePage<Value> other) {
-      return new Probe(other, chunk, index);
+  /** One value, or the absence of values, is certain or else a failure. */
+  private ValuesResult<Value> answer(ValuePage<Value> page, ReadRequest get) {
+    List<Value> values = page.values();
+    if (get.mode() == Mode.ALL && !values.isEmpty()) {
+      return all(page, get, Optional.empty());
+    } else if (page.isAbsenceUncertain() && !view.isInMinority()) {
+      // Not even a partial read may take an offline chunk for an empty one.
+      return new ValuesResult.Failed<>(Failure.NO_REPLICA.withMissing(view.missing()));
     }
+    Failure uncertain = values.isEmpty() ? Failure.MAY_HAVE_VALUES : VALUE_IS_UNCERTAIN;
+    return checked(
+        new ValuesResult.Found<>(values.subList(0, Math.min(1, values.size())), Optional.empty()),
+        caveat(get, page.mayBeIncomplete(get.mode()), uncertain));
   }
 
-  /** Looks for any value of a key. Fails with a {@link ReadException} if that is uncertain. */
-  CompletionStage<Probe> probe(
-      DomainName domain, byte[] key, GetOptions options, ReplyBudget budget) {
-    Selection selection = Selection.ofKey(key, options.times());
-    ReadRequest template =
-        new ReadRequest(domain, 0, selection, 1, 0, 1, FIRST_BYTES, false, options);
-    Parts<Probe> parts =
-        new Parts<>(
-            range ->
-                sealed
-                    .values(template, Mode.FIRST, range, budget)
-                    .thenApply(page -> new Probe(page, 0, 0)),
-            (open, read) ->
-                new Probe(pageOf(open, read), open.number(), ((ChunkRead.Values) read).upTo()),
-            (earlier, later) -> later.with(earlier.page().followedBy(later.page())));
-    CompletionStage<Probe> search =
-        readFrom(0, chunks.of(domain), template, parts, budget)
-            .thenCompose(
-                found -> fill(found.page(), template, Mode.FIRST, budget).thenApply(found::with));
-    return checked(template, search, found -> found.page().isAbsenceUncertain())
+  /** Looks for any value of a key. Fails if its absence is uncertain. */
+  CompletionStage<Locator.Located> probe(ReadRequest get, ReplyBudget budget) {
+    return locator
+        .values(get, budget)
         .thenApply(
-            found -> {
-              Optional<Failure> uncertain = found.ifIncomplete(Failure.MAY_HAVE_VALUES);
-              if (uncertain.isPresent()) {
-                throw new ReadException(uncertain.get());
-              }
-              return found.result();
-            });
-  }
-
-  private static ValuePage<Value> pageOf(ReadRequest request, ChunkRead.Result result) {
-    ChunkRead.Values read = (ChunkRead.Values) result;
-    return ValuePage.ofOpenChunk(
-        read.hits(request.number()), request.from(), read.upTo(), read.mayBeIncomplete());
-  }
-
-  /** Reads the chunks {@code from} to {@code end}, and further ones if the last reveals them. */
-  private <T> CompletionStage<T> readFrom(
-      long from, long end, ReadRequest template, Parts<T> parts, ReplyBudget budget) {
-    ReadRequest open = template.ofChunk(end - 1);
-    CompletionStage<T> tail =
-        reads
-            .read(open, false, budget)
-            .thenCompose(
-                outcome -> {
-                  ChunkRead.Result read = outcome.orThrow();
-                  T result = parts.ofOpen().apply(open, read);
-                  chunks.learn(open.domain(), read.chunks());
-                  return read.chunks() <= end
-                      ? completedFuture(result)
-                      : readFrom(
-                              end,
-                              read.chunks(),
-                              template.asProbe(template.maxBytes()),
-                              parts,
-                              budget)
-                          .thenApply(later -> parts.join().apply(result, later));
-                });
-    // Both stages are awaited even if one fails, because they use the budget until they complete.
-    return from == open.number()
-        ? tail
-        : completedFuture(ChunkRange.sealed(from, open.number() - 1))
-            .thenCompose(parts.ofSealed())
-            .thenCombine(tail, parts.join());
-  }
-
-  /** Reads the open chunk, and the sealed ones only if it has no value. */
-  private CompletionStage<ValuePage<Value>> newest(ReadRequest template, ReplyBudget budget) {
-    ReadRequest open = template.ofChunk(chunks.of(template.domain()) - 1).allowingOversized();
-    return reads
-        .newest(open, false, budget)
-        .thenCompose(
-            outcome -> {
-              ChunkRead.Result read = outcome.orThrow();
-              if (read.chunks() > open.number() + 1) {
-                chunks.learn(open.domain(), read.chunks());
-                return newest(template, budget);
-              }
-              ValuePage<Value> page = pageOf(open, read);
-              return open.number() == 0
-                      || !page.values().isEmpty()
-                      || chunks.isUnindexed(open.domain())
-                  ? completedFuture(page)
-                  : sealed
-                      .values(
-                          template, Mode.NEWEST, ChunkRange.sealed(0, open.number() - 1), budget)
-                      .thenApply(page::followedBy);
-            });
+            it ->
+                checked(it, caveat(get, it.page().isAbsenceUncertain(), Failure.MAY_HAVE_VALUES)));
   }
 
   /** Returns the next values of an earlier get. */
   CompletionStage<ValuesResult<Value>> next(
-      ReadRequest template,
+      ReadRequest get,
       List<ChunkRange> remaining,
       Optional<Failure> incomplete,
       ReplyBudget budget) {
-    ValuePage<Value> unread = ValuePage.unread(remaining, IncompleteChunks.NONE);
-    return checked(
-            template,
-            fill(unread, template, Mode.ALL, budget),
-            page -> incomplete.isEmpty() && page.mayBeIncomplete(Mode.ALL))
-        .thenApply(page -> all(page, template, incomplete))
-        .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
-  }
-
-  /** Continues a search in the remaining ranges until it has values or reaches its end. */
-  private CompletionStage<ValuePage<Value>> fill(
-      ValuePage<Value> page, ReadRequest template, Mode mode, ReplyBudget budget) {
-    if (!page.values().isEmpty() || page.remaining().isEmpty()) {
-      return completedFuture(page);
-    }
-    return completedFuture(page.remaining().get(0))
-        .thenComposeAsync(range -> resume(range, template, mode, budget), sealed.executor())
-        .thenComposeAsync(
-            next -> fill(page.continuedWith(next), template, mode, budget), sealed.executor());
+    return locator
+        .fill(ValuePage.unread(remaining, IncompleteChunks.NONE), get, budget)
+        .thenApply(page -> all(page, get, incomplete));
   }
 
   /** Returns a page of all values, and says if missing nodes may have more. */
   private ValuesResult<Value> all(
-      Checked<ValuePage<Value>> page, ReadRequest template, Optional<Failure> ofEarlierPages) {
-    List<ChunkRange> remaining = page.result().remaining();
+      ValuePage<Value> page, ReadRequest get, Optional<Failure> ofEarlierPages) {
+    List<ChunkRange> remaining = page.remaining();
     Optional<Failure> incomplete =
-        ofEarlierPages.or(() -> page.ifIncomplete(VALUES_MAY_BE_INCOMPLETE));
+        ofEarlierPages.or(
+            () -> caveat(get, page.mayBeIncomplete(Mode.ALL), VALUES_MAY_BE_INCOMPLETE));
     return new ValuesResult.Found<>(
-        page.result().values(),
+        page.values(),
         remaining.isEmpty()
             ? Optional.empty()
-            : Optional.of(() -> laterPages.next(template, remaining, incomplete)),
+            : Optional.of(() -> laterPages.next(get, remaining, incomplete)),
         incomplete);
-  }
-
-  /** Answers a get. One value, or the absence of values, is certain or else a failure. */
-  private ValuesResult<Value> answer(
-      Checked<ValuePage<Value>> page, ReadRequest template, Mode mode) {
-    List<Value> values = page.result().values();
-    if (mode == Mode.ALL && !values.isEmpty()) {
-      return all(page, template, Optional.empty());
-    }
-    if (page.result().isAbsenceUncertain() && !view.isInMinority()) {
-      // Not even a partial read may take an offline chunk for an empty one.
-      return new ValuesResult.Failed<>(Failure.NO_REPLICA.withMissing(view.missing()));
-    }
-    Optional<Failure> uncertain =
-        page.ifIncomplete(values.isEmpty() ? Failure.MAY_HAVE_VALUES : VALUE_IS_UNCERTAIN);
-    return uncertain.isPresent()
-        ? new ValuesResult.Failed<>(uncertain.get())
-        : new ValuesResult.Found<>(values.subList(0, Math.min(1, values.size())), Optional.empty());
-  }
-
-  private CompletionStage<ValuePage<Value>> resume(
-      ChunkRange range, ReadRequest template, Mode mode, ReplyBudget budget) {
-    ReadRequest request =
-        template
-            .ofChunk(range.first())
-            .continueFrom(range.from(), range.upTo())
-            .withMaxBytes(Math.max(LocalLog.MAX_READ_BYTES, range.entryBytes()));
-    if (!budget.growTo(request.maxBytes())) {
-      throw new ReadException(ReplyBudget.EXHAUSTED);
-    }
-    if (range.isSealed()) {
-      return sealed.values(request, mode, range, budget);
-    }
-    boolean isSealedNow = request.number() < chunks.of(request.domain()) - 1;
-    return reads
-        .read(request, isSealedNow, budget)
-        .thenApply(read -> pageOf(request, read.orThrow()));
   }
 
   /** Returns the first keys of a selection, at most {@code max}. */
   CompletionStage<KeysResult> keys(
       DomainName domain, Selection selection, int max, GetOptions options, ReplyBudget budget) {
-    long end = chunks.of(domain);
     // For each page of deleted keys, the indexes with their tombstones pass all later ones too.
     boolean isLarge = max == MAX_KEYS && budget.growTo(4 * KEY_BYTES);
-    int perReply = isLarge ? KEY_BYTES : KEY_BYTES_PER_REPLY;
-    int bytes = end == 1 ? KEY_BYTES : perReply;
-    ReadRequest template = new ReadRequest(domain, 0, selection, 1, 0, max, bytes, false, options);
-    Parts<ChunkRead.Keys> parts =
-        new Parts<>(
-            range -> sealed.keys(template.asProbe(perReply), range, budget),
-            (request, read) -> keysOfDomain(read),
-            (earlier, later) -> earlier.merge(later, max));
-    return checked(
-            template, readFrom(0, end, template, parts, budget), ChunkRead.Keys::mayBeIncomplete)
-        .thenApply(
-            found ->
-                found
-                    .ifIncomplete(KEYS_MAY_BE_INCOMPLETE)
-                    .<KeysResult>map(KeysResult.SearchFailed::new)
-                    .orElseGet(() -> new KeysResult.Keys(found.result().page())))
-        .exceptionally(thrown -> new KeysResult.SearchFailed(failureOf(thrown)));
+    int bytes = isLarge || locator.chunks().of(domain) == 1 ? KEY_BYTES : KEY_BYTES_PER_REPLY;
+    ReadRequest request = new ReadRequest(domain, 0, selection, 1, 0, max, bytes, false, options);
+    return locator
+        .search(request, 0, Long.MAX_VALUE, budget)
+        .thenApply(it -> checked(it, caveat(request, it.mayBeIncomplete(), KEYS_MAY_BE_INCOMPLETE)))
+        .thenApply(it -> new KeysResult.Keys(((ChunkRead.Keys) it).page()));
   }
 
   /**
@@ -306,67 +131,29 @@ public record Gets(
       int maxBytes,
       GetOptions options,
       ReplyBudget budget) {
-    long end = chunks.of(domain);
-    long first =
-        Positions.chunkOf(
-            searches.stream().mapToLong(it -> it.range().first()).min().orElseThrow());
-    long last =
-        Positions.chunkOf(searches.stream().mapToLong(it -> it.range().last()).max().orElseThrow());
-    ReadRequest template =
+    long first = searches.stream().mapToLong(it -> it.range().first()).min().orElseThrow();
+    long last = searches.stream().mapToLong(it -> it.range().last()).max().orElseThrow();
+    ReadRequest request =
         new ReadRequest(domain, 0, Selection.of(searches), 1, 0, 0, maxBytes, false, options);
-    Parts<ChunkRead.Searched> parts =
-        new Parts<>(
-            range -> sealed.search(template, range, budget),
-            (request, read) -> (ChunkRead.Searched) read,
-            (earlier, later) -> earlier.merge(later, searches));
-    CompletionStage<ChunkRead.Searched> search =
-        last < end - 1
-            ? sealed.search(template, ChunkRange.sealed(first, last), budget)
-            : readFrom(Math.min(first, end - 1), end, template, parts, budget);
-    return checked(template, search, ChunkRead.Searched::mayBeIncomplete)
+    return locator
+        .search(request, Positions.chunkOf(first), Positions.chunkOf(last), budget)
         .thenApply(
-            found ->
-                found
-                    .ifIncomplete(VALUES_MAY_BE_INCOMPLETE)
-                    .<ValuesResult<Matches>>map(ValuesResult.Failed::new)
-                    .orElseGet(
-                        () -> new ValuesResult.Found<>(found.result().results(), Optional.empty())))
-        .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
+            it -> checked(it, caveat(request, it.mayBeIncomplete(), VALUES_MAY_BE_INCOMPLETE)))
+        .thenApply(
+            it -> new ValuesResult.Found<>(((ChunkRead.Searched) it).results(), Optional.empty()));
   }
 
-  private static ChunkRead.Keys keysOfDomain(ChunkRead.Result read) {
-    if (read.chunks() == 0) {
-      throw new ReadException(KnownChunks.IS_TABLE);
+  /** Names the missing nodes if a result may be incomplete, unless the caller accepts that. */
+  private Optional<Failure> caveat(ReadRequest request, boolean mayBeIncomplete, Failure failure) {
+    return mayBeIncomplete && !request.options().allowsStale()
+        ? Optional.of(failure.withMissing(view.missing()))
+        : Optional.empty();
+  }
+
+  private static <T> T checked(T result, Optional<Failure> caveat) {
+    if (caveat.isPresent()) {
+      throw new ReadException(caveat.get());
     }
-    return (ChunkRead.Keys) read;
-  }
-
-  /** The result of a search and, if it may be incomplete, the names of the missing nodes. */
-  private record Checked<T>(T result, Optional<List<String>> missing) {
-    Optional<Failure> ifIncomplete(Failure failure) {
-      return missing.map(failure::withMissing);
-    }
-  }
-
-  /** Checks that a search is complete, unless the caller accepts less. */
-  private <T> CompletionStage<Checked<T>> checked(
-      ReadRequest request, CompletionStage<T> search, Predicate<T> mayBeIncomplete) {
-
-    return search.thenApply(
-        result ->
-            new Checked<>(
-                result,
-                request.options().allowsStale() || !mayBeIncomplete.test(result)
-                    ? Optional.empty()
-                    : Optional.of(view.missing())));
-  }
-
-  /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */
-  private static Failure failureOf(Throwable thrown) {
-    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-    if (cause instanceof ReadException failed) {
-      return failed.failure();
-    }
-    throw new CompletionException(cause);
+    return result;
   }
 }

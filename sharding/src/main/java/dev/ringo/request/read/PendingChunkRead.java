@@ -32,7 +32,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
    */
   private static final int NODES_BEFORE_OWNER = 3;
 
-  private static final Failure UNSORTED =
+  static final Failure UNSORTED =
       new Failure(Reason.BUSY, "the keys are being sorted for their first search: try again later");
 
   private final KnownChunks chunks;
@@ -131,14 +131,6 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     return replicas.size() > 1;
   }
 
-  ReadRequest request() {
-    return read;
-  }
-
-  ReplyBudget budget() {
-    return budget;
-  }
-
   @Override
   protected void send(long requestId, Messenger sender) {
     messenger = sender;
@@ -217,15 +209,13 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     if (requiresClosed && !hasItsEntry && reply.chunks() <= read.number() + 1) {
       return Optional.empty();
     }
-    boolean isTooLarge = reply.frames().isEmpty() && reply.next() > 0;
-    if (!isTooLarge || !read.allowsOversized() || read.maxBytes() >= ReplyBudget.MAX_ENTRY_BYTES) {
-      return ChunkRead.of(read, reply, chunks.erasedIn(read.domain()));
-    }
-    int bytes = read.maxBytes() < budget.max() ? budget.max() : ReplyBudget.MAX_ENTRY_BYTES;
-    if (!budget.growTo(bytes)) {
+    Optional<ReadRequest> larger = read.enlargedFor(reply, budget);
+    if (larger.isEmpty()) {
+      return ChunkRead.of(read, reply, false, chunks.erasedIn(read.domain()));
+    } else if (!budget.growTo(larger.get().maxBytes())) {
       return failed(ReplyBudget.EXHAUSTED);
     }
-    read = read.continueFrom(reply.next(), reply.upTo()).withMaxBytes(bytes);
+    read = larger.get();
     // Stays with the replica that has answered.
     next = Math.max(0, next - 1);
     isResentImmediately = true;

@@ -2,9 +2,11 @@ package dev.ringo.request.read;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.model.GetOptions;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -31,6 +33,13 @@ public record ReadRequest(
     int maxBytes,
     boolean allowsOversized,
     GetOptions options) {
+
+  /** Returns the first request of a get. */
+  public static ReadRequest ofKey(DomainName domain, byte[] key, Mode mode, GetOptions options) {
+    Selection selection = Selection.of(key, mode, options.times());
+    return new ReadRequest(
+        domain, 0, selection, 1, 0, mode.maxValues(), Gets.FIRST_BYTES, false, options);
+  }
 
   ChunkId chunk() {
     return ChunkId.of(number, domain);
@@ -63,30 +72,14 @@ public record ReadRequest(
         options);
   }
 
-  /** Returns this request with a different index range. */
-  public ReadRequest from(long newFrom, long newUpTo) {
-    return new ReadRequest(
-        domain,
-        number,
-        selection,
-        newFrom,
-        newUpTo,
-        maxEntries,
-        maxBytes,
-        allowsOversized,
-        options);
-  }
-
-  ReadRequest allowingOversized() {
-    return new ReadRequest(
-        domain, number, selection, from, upTo, maxEntries, maxBytes, true, options);
-  }
-
-  /** Returns a request whose reply may omit all of the key's values except the last. */
-  ReadRequest forNewest() {
-    Selection newest = Selection.newestOfKey(selection.key(), selection.times());
-    return new ReadRequest(
-        domain, number, newest, from, upTo, maxEntries, maxBytes, allowsOversized, options);
+  /** Returns the request for an entry that was too large for a reply, if this one allows that. */
+  Optional<ReadRequest> enlargedFor(ReadReply reply, ReplyBudget budget) {
+    boolean isTooLarge =
+        reply.status() == ReadStatus.OK && reply.frames().isEmpty() && reply.next() > 0;
+    int bytes = maxBytes < budget.max() ? budget.max() : ReplyBudget.MAX_ENTRY_BYTES;
+    return isTooLarge && allowsOversized && maxBytes < ReplyBudget.MAX_ENTRY_BYTES
+        ? Optional.of(continueFrom(reply.next(), reply.upTo()).withMaxBytes(bytes))
+        : Optional.empty();
   }
 
   ReadRequest withMaxBytes(int newMaxBytes) {
@@ -99,13 +92,25 @@ public record ReadRequest(
     return selection.kind() == Selection.Kind.KEY && from == upTo;
   }
 
-  boolean isNewest() {
-    return selection.kind() == Selection.Kind.NEWEST;
+  /** Returns which values a get wants. */
+  Mode mode() {
+    return selection.kind() == Selection.Kind.NEWEST
+        ? Mode.NEWEST
+        : maxEntries == 1 ? Mode.FIRST : Mode.ALL;
+  }
+
+  boolean allowsAnyReplica() {
+    return options.read() == GetOptions.Read.ANY;
+  }
+
+  /** Whether this reads so little that a delay means a slow disk. */
+  boolean isPointRead() {
+    return isInitialGet() || isForOneEntry();
   }
 
   /** Whether this requests the first values of a key, or its newest, without a time filter. */
   boolean isInitialGet() {
-    return (selection.kind() == Selection.Kind.KEY || isNewest())
+    return (selection.kind() == Selection.Kind.KEY || mode() == Mode.NEWEST)
         && selection.times().equals(TimeSpan.ALWAYS)
         && from <= 1
         && upTo == 0;

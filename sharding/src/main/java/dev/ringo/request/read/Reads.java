@@ -94,8 +94,8 @@ public final class Reads {
   private final RequestSender requests;
   private final KnownChunks chunks;
   private final PolicyGate gate;
-  private final MinorityReads minority;
-  private final SealedReads sealed;
+  private final MinorityAnswers minority;
+  private final Locator locator;
 
   public Reads(
       MemberServices member,
@@ -103,21 +103,21 @@ public final class Reads {
       RequestSender requests,
       KnownChunks chunks,
       PolicyGate gate,
-      MinorityReads minority,
-      SealedReads sealed) {
+      MinorityAnswers minority,
+      Locator locator) {
     this.member = member;
     this.local = local;
     this.requests = requests;
     this.chunks = chunks;
     this.gate = gate;
     this.minority = minority;
-    this.sealed = sealed;
+    this.locator = locator;
     Config ringo = member.config().getConfig("ringo");
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     maxBytesPerGet =
         ValueLimits.from(ringo).inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
     byName = new RequestsByName(member.catalog(), chunks);
-    gets = new Gets(chunks, sealed.reads(), sealed, member.view(), this);
+    gets = new Gets(locator, member.view(), this);
     valueReader =
         new BlobReader(
             member.transport(), BlobNodes.of(member.view(), member.rpc()), member.rpc().hedges());
@@ -139,17 +139,11 @@ public final class Reads {
         mode,
         options,
         () ->
-            byName.send(
+            lookUp(
                 domain,
-                options.timeout(),
-                ValuesResult.Failed::new,
-                internalName ->
-                    gate.<ValuesResult<Value>>read(
-                            internalName,
-                            options,
-                            ValuesResult.Failed::new,
-                            rest -> firstPage(internalName, key, mode, rest))
-                        .thenCompose(raw -> view.of(internalName, raw))));
+                options,
+                (name, rest) ->
+                    firstPage(name, key, mode, rest).thenCompose(raw -> view.of(name, raw))));
   }
 
   /** Returns the entry of a key with an id, or none. */
@@ -199,7 +193,7 @@ public final class Reads {
         Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, mode, options, budget),
+        budget -> gets.get(ReadRequest.ofKey(domain, key, mode, options), budget),
         requests.getRecorder(true, Reads::bytesOf));
   }
 
@@ -221,14 +215,15 @@ public final class Reads {
   }
 
   /** See {@link Gets#probe}. */
-  public CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, GetOptions within) {
+  public CompletionStage<Locator.Located> probe(
+      DomainName internalName, byte[] key, GetOptions within) {
     ReplyBudget budget =
         new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, within.timeout());
     if (!budget.growTo(Gets.FIRST_BYTES)) {
       return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
     }
-    return completedFuture(within)
-        .thenCompose(options -> gets.probe(internalName, key, options, budget))
+    return completedFuture(ReadRequest.ofKey(internalName, key, Mode.FIRST, within))
+        .thenCompose(get -> gets.probe(get, budget))
         .whenComplete((outcome, error) -> budget.release());
   }
 
@@ -299,10 +294,21 @@ public final class Reads {
         rejection.isPresent() || budget.growTo(firstBytes)
             ? rejection
             : Optional.of(RequestSender.BUSY);
+    Supplier<CompletionStage<T>> read =
+        () -> start.apply(budget).exceptionally(thrown -> refused.apply(failureOf(thrown)));
     return requests
-        .admit(0, failure, refused, () -> start.apply(budget), load)
+        .admit(0, failure, refused, read, load)
         .thenApply(outcome -> minority.explain(outcome, refused))
         .whenComplete((outcome, error) -> budget.release());
+  }
+
+  /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */
+  private static Failure failureOf(Throwable thrown) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    if (cause instanceof ReadException failed) {
+      return failed.failure();
+    }
+    throw new CompletionException(cause);
   }
 
   /** Streams a range of bytes of a value that has no parts. */
@@ -405,14 +411,14 @@ public final class Reads {
     long deadline = System.nanoTime() + timeout.toNanos();
     return end == 0
         ? completedFuture(List.of())
-        : sealed.chunksWith(internalName, key, ChunkRange.sealed(0, end - 1), deadline);
+        : locator.chunksWith(internalName, key, ChunkRange.sealed(0, end - 1), deadline);
   }
 
   public Stats stats() {
     return new Stats(
-        sealed.nodes().sent(),
-        sealed.nodes().overdue(),
-        sealed.reads().count(),
-        sealed.reads().isStalled());
+        locator.nodes().sent(),
+        locator.nodes().overdue(),
+        locator.reader().count(),
+        locator.reader().isStalled());
   }
 }

@@ -10,7 +10,7 @@ import dev.ringo.model.ScanResult.ScanFailed;
 import dev.ringo.request.PolicyGate;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.RequestsByName;
-import dev.ringo.request.read.MinorityReads;
+import dev.ringo.request.read.MinorityAnswers;
 import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -23,7 +23,7 @@ public record ScanRequests(
     Catalog catalog,
     RequestSender requests,
     PolicyGate gate,
-    MinorityReads minority,
+    MinorityAnswers minority,
     Reads reads,
     Scans scans,
     RecentScans recent) {

@@ -20,7 +20,7 @@ import dev.ringo.request.KnownChunks;
 import dev.ringo.request.read.ChunkRead;
 import dev.ringo.request.read.ChunkRead.Failed;
 import dev.ringo.request.read.ChunkRead.Scanned;
-import dev.ringo.request.read.ChunkReads;
+import dev.ringo.request.read.ChunkReader;
 import dev.ringo.request.read.ReadRequest;
 import dev.ringo.request.read.ReplyBudget;
 import dev.ringo.retention.RetentionPolicy;
@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * continues from a {@link ScanCursor} that follows lost entries.
  */
 public record Scans(
-    KnownChunks chunks, ChunkReads reads, ClusterView view, NodeRpc rpc, ChunkStates states) {
+    KnownChunks chunks, ChunkReader reads, ClusterView view, NodeRpc rpc, ChunkStates states) {
 
   /** Stands for the current end of a domain. The first page is empty, and has the real position. */
   public static final ScanCursor END = new ScanCursor(Long.MAX_VALUE, 1);

@@ -21,8 +21,8 @@ import dev.ringo.replication.PutCondition;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.PendingWrite;
 import dev.ringo.request.read.DomainInfos;
-import dev.ringo.request.read.Gets;
 import dev.ringo.request.read.KeyIndexes;
+import dev.ringo.request.read.Locator;
 import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
@@ -130,8 +130,8 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
     }
 
     /** A precondition needs only the end of the log, so a damaged value must not fail it. */
-    private CompletionStage<Gets.Probe> probe(DomainName domain) {
-      CompletionStage<Gets.Probe> probe =
+    private CompletionStage<Locator.Located> probe(DomainName domain) {
+      CompletionStage<Locator.Located> probe =
           reads.probe(domain, key, GetOptions.within(remaining(deadline)));
       return precondition.isEmpty()
           ? probe
@@ -143,7 +143,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
     }
 
     /** A precondition reads after the probe, so it sees all that the owner does not check. */
-    private CompletionStage<Boolean> isMet(DomainName domain, Gets.Probe read) {
+    private CompletionStage<Boolean> isMet(DomainName domain, Locator.Located read) {
       if (precondition.isPresent()) {
         return precondition.get().isMet();
       }
@@ -163,7 +163,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
           .thenApply(current -> current.filter(LiveEntry::hasContent).isEmpty());
     }
 
-    private CompletionStage<PutResult> onUnmet(Gets.Probe read) {
+    private CompletionStage<PutResult> onUnmet(Locator.Located read) {
       if (mayReturn
           && (precondition.isPresent()
               || isBucket
@@ -177,7 +177,7 @@ public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads 
           : completedFuture(KEY_EXISTS);
     }
 
-    private CompletionStage<PutResult> onMet(ChunkInfo domain, Gets.Probe read) {
+    private CompletionStage<PutResult> onMet(ChunkInfo domain, Locator.Located read) {
       if (read.page().mayBeIncomplete(Mode.ALL) || member.view().isInMinority()) {
         return completedFuture(failed(NO_MAJORITY.withMissing(member.view().missing())));
       }

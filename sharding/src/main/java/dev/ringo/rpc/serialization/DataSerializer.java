@@ -75,7 +75,6 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("o", OwnedReadRequest.class),
           Map.entry("O", OwnedReadRequest.OwnedValues.class),
           Map.entry("e", OwnedReadRequest.OwnedEntries.class),
-          Map.entry("E", OwnedReadRequest.ReadIndex.class),
           Map.entry("g", GetReplicaNodes.class),
           Map.entry("G", GetReplicaNodes.ReplicaNodes.class),
           Map.entry("b", BlobHost.ReadBlock.class),

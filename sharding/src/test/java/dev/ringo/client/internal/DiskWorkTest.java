@@ -167,10 +167,23 @@ final class DiskWorkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1_000, 200_000, 600_000})
-  void aMemberWithoutAReplicaReadsFromAll(int size) throws Exception {
+  @ValueSource(ints = {200_000, 600_000})
+  void aMemberWithoutAReplicaReadsLargeValuesFromAll(int size) throws Exception {
     assertThat(bytesReadByNode(0, withValue("all-" + size, size), size))
         .allMatch(bytes -> bytes >= 2L * size);
+  }
+
+  @Test
+  void aMemberWithoutAReplicaGetsASmallValueWithTheCommitIndex() throws Exception {
+    DomainName domain = withValue("small", 1_000);
+    // On a busy machine, gets turn to the other replicas for a while.
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(bytesReadByNode(0, domain, 1_000))
+                    .filteredOn(bytes -> bytes > 0)
+                    .hasSize(1));
   }
 
   private static DomainName withValue(String name, int size) throws Exception {

@@ -197,7 +197,7 @@ final class SlowReplicaTest {
         .until(
             () -> IntStream.rangeClosed(0, SLOW).noneMatch(it -> members(it).isResponsive(slow)));
     IntSupplier blocks = cluster.suspendAndCount(SLOW, BlobHost.NAME + "/readers");
-    IntSupplier delegated = cluster.suspendAndCount(SLOW, OwnedReader.nameFor(ChunkId.of(1, name)));
+    IntSupplier gets = cluster.suspendAndCount(SLOW, OwnedReader.nameFor(ChunkId.of(1, name)));
 
     // The first lookup is sent by the calling thread.
     long lookups = services(SLOW).reads().stats().remoteLookups();
@@ -210,6 +210,6 @@ final class SlowReplicaTest {
 
     assertThat(services(SLOW).reads().stats().isStalled()).isFalse();
     assertThat(blocks.getAsInt()).isZero();
-    assertThat(delegated.getAsInt()).isZero();
+    assertThat(gets.getAsInt()).isZero();
   }
 }

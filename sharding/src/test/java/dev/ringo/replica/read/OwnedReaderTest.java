@@ -10,6 +10,7 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.Standalone;
 import dev.ringo.replica.read.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
@@ -29,7 +30,6 @@ import dev.ringo.storage.log.MemoryEntries;
 import dev.ringo.storage.log.StoredLog;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -57,34 +57,17 @@ final class OwnedReaderTest {
   private final TestProbe<OwnedReadReply> answers = testKit.createTestProbe();
 
   private void commit(long last) {
-    publish(last, false);
-    owned.publish(INFO.id(), new OwnedLog(EPOCH, last, REPLICAS));
-  }
-
-  private void publish(long last, boolean isClosed) {
     published.put(
         INFO.id(),
         new PublishedReplica(
-            REPLICA,
-            INFO,
-            EPOCH,
-            EpochRuns.EMPTY.plus(EPOCH, last),
-            last,
-            last,
-            isClosed ? last : 0,
-            isClosed,
-            0,
-            log));
+            REPLICA, INFO, EPOCH, EpochRuns.EMPTY.plus(EPOCH, last), last, last, 0, false, 0, log));
+    owned.publish(INFO.id(), new OwnedLog(EPOCH, last, REPLICAS));
   }
 
   /** Asks for values of key 1. Returns the task that reads them from the disk. */
-  private Runnable ask(int max) throws InterruptedException {
-    return ask(
-        new OwnedReadRequest(
-            INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(max)));
-  }
-
-  private Runnable ask(OwnedReadRequest request) throws InterruptedException {
+  private Runnable ask(Mode mode) throws InterruptedException {
+    OwnedReadRequest request =
+        new OwnedReadRequest(INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), mode);
     String path = testKit.system().address() + "/system/" + OwnedReader.nameFor(INFO.id());
     ActorRefResolver.get(testKit.system()).<OwnedReadRequest>resolveActorRef(path).tell(request);
     return disk.poll(60, TimeUnit.SECONDS);
@@ -94,7 +77,7 @@ final class OwnedReaderTest {
   void aReadThatWaitedForTheDiskIsAnsweredThoughMoreWasCommittedMeanwhile() throws Exception {
     startReader(disk::add);
     commit(1);
-    Runnable read = ask(1);
+    Runnable read = ask(Mode.FIRST);
     commit(2);
     read.run();
     assertThat(answers.receiveMessage().basis()).isPresent();
@@ -103,70 +86,40 @@ final class OwnedReaderTest {
   @Test
   void theFirstValuesComeInOneReplyUpToTheLimit() throws Exception {
     for (int index = 1; index <= 40; index++) {
-      byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {(byte) index});
+      byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[511 - Frame.OVERHEAD]);
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     commit(40);
     startReader(disk::add);
-    for (int max : List.of(Integer.MAX_VALUE, 1)) {
-      ask(max).run();
+    for (Mode mode : List.of(Mode.ALL, Mode.FIRST)) {
+      ask(mode).run();
       ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
-      assertThat(found.frames()).hasSize(Math.min(max, 32));
+      assertThat(found.frames()).hasSize(mode == Mode.ALL ? 32 : 1);
       assertThat(found.next()).isEqualTo(found.frames().size() + 1);
     }
   }
 
-  private OwnedReadReply askClosedReplica(int bytes) throws InterruptedException {
-    List<byte[]> keys = List.of(new byte[] {1});
-    ask(OwnedReadRequest.ofClosedReplica(INFO.id(), keys, 100, bytes, 5, answers.getRef())).run();
-    return answers.receiveMessage();
-  }
-
-  @Test
-  void aClosedReplicaAnswersWithoutAnOwnerAndWithinTheBytesOfEachKey() throws Exception {
-    byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[10]);
-    for (int index = 1; index <= 40; index++) {
-      log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
-    }
-    publish(40, true);
-    startReader(disk::add);
-
-    ReadReply all = ((OwnedEntries) askClosedReplica(40 * frame.length)).found().get(0);
-    assertThat(all.frames()).hasSize(40);
-    assertThat(all.next()).isZero();
-    assertThat(all.chunks()).isEqualTo(2);
-
-    ReadReply some = ((OwnedEntries) askClosedReplica(3 * frame.length)).found().get(0);
-    assertThat(some.frames()).hasSize(3);
-    assertThat(some.next()).isEqualTo(4);
-  }
-
-  /** The replica may be missing the last entries of a chunk that was sealed without it. */
-  @Test
-  void anOpenReplicaDoesNotAnswerForAClosedOne() throws Exception {
-    commit(1);
-    startReader(disk::add);
-
-    assertThat(askClosedReplica(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
-    assertThat(owned.wasRead(INFO.id())).as("the owner is kept alive").isFalse();
-  }
-
   /** Erased entries are in a replica until it is rewritten. */
   @Test
-  void aValueIsFoundAfterErasedOnes() throws Exception {
-    for (int index = 1; index <= 3; index++) {
-      byte[] frame = Frame.encode(EntryId.at(index), 0, new byte[] {1}, new byte[0]);
+  void theFirstAndTheNewestValueAreFoundAmongErasedOnes() throws Exception {
+    int[] seconds = {1, 2, 3, 4, 2};
+    for (int index = 1; index <= seconds.length; index++) {
+      byte[] frame = Frame.encode(EntryId.at(seconds[index - 1]), 0, new byte[] {1}, new byte[0]);
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     String key = Erasure.hash(INFO.creation(), new byte[] {1});
     LocalErasures.add(
         Standalone.of(testKit.system()).erased(), new Erasure(INFO.domain(), key, 2, 1));
-    commit(3);
+    commit(seconds.length);
     startReader(disk::add);
-    ask(1).run();
-    ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
-    assertThat(found.frames()).hasSize(1);
-    assertThat(Frame.at(found.frames().get(0), 0).id().seconds()).isEqualTo(3);
+
+    for (Mode mode : List.of(Mode.FIRST, Mode.NEWEST)) {
+      ask(mode).run();
+      ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
+      assertThat(found.frames()).hasSize(1);
+      assertThat(Frame.at(found.frames().get(0), 0).id().seconds())
+          .isEqualTo(mode == Mode.FIRST ? 3 : 4);
+    }
   }
 
   private void startReader(Executor disk) {

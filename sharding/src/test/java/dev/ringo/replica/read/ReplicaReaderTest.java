@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.FakeMetadata;
 import dev.ringo.replica.read.IdentitiesRequest.Identified;
 import dev.ringo.replica.read.OwnedReadRequest.OwnedValues;
@@ -32,7 +33,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaReaderTest {
@@ -114,7 +114,7 @@ final class ReplicaReaderTest {
     List<byte[]> keys = List.of(new byte[] {2}, new byte[] {3});
     OwnedReadRequest ask =
         new OwnedReadRequest(
-            INFO.id(), keys, 5, TestInbox.<OwnedReadReply>create().getRef(), OptionalInt.empty());
+            INFO.id(), keys, 5, TestInbox.<OwnedReadReply>create().getRef(), Mode.NEWEST);
     assertThat(ask.execute(Optional.empty(), replica(), null).basis()).isEmpty();
 
     Optional<OwnedLog> owned = Optional.of(new OwnedLog(EPOCH, 2, List.of(REPLICA)));
@@ -147,7 +147,7 @@ final class ReplicaReaderTest {
             List.of(new byte[] {2}),
             5,
             TestInbox.<OwnedReadReply>create().getRef(),
-            OptionalInt.of(1));
+            Mode.FIRST);
     OwnedLog owned = new OwnedLog(EPOCH, 3, List.of(REPLICA));
     assertThat(ask.execute(Optional.of(owned), sealed, null).basis()).isEmpty();
   }

@@ -141,20 +141,11 @@ final class ComponentOrder {
         IdentitiesRequest::request,
         IdentitiesRequest::replyTo);
     pin(
-        OwnedReadRequest.class,
-        OwnedReadRequest::chunk,
-        OwnedReadRequest::keys,
-        OwnedReadRequest::request,
-        OwnedReadRequest::replyTo,
-        OwnedReadRequest::max,
-        OwnedReadRequest::closedBytes,
-        OwnedReadRequest::isNewest,
-        OwnedReadRequest::delegated);
-    pin(
-        OwnedReadRequest.ReadIndex.class,
-        OwnedReadRequest.ReadIndex::request,
-        OwnedReadRequest.ReadIndex::basis,
-        OwnedReadRequest.ReadIndex::committed);
+        OwnedReadRequest.OwnedEntries.class,
+        OwnedReadRequest.OwnedEntries::request,
+        OwnedReadRequest.OwnedEntries::basis,
+        OwnedReadRequest.OwnedEntries::committed,
+        OwnedReadRequest.OwnedEntries::found);
     pin(
         GetReplicaNodes.ReplicaNodes.class,
         GetReplicaNodes.ReplicaNodes::request,

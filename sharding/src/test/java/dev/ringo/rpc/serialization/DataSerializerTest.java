@@ -29,6 +29,7 @@ import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost;
@@ -76,7 +77,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -188,10 +188,8 @@ final class DataSerializerTest {
         TableReadRequest.now(5, chunk, List.of(new byte[] {1}, new byte[0]), ref()),
         new TableReadRequest(Optional.of(replica), chunk, List.of(new byte[] {1}), 5, 6, 7, ref()),
         new TableValues(7, ReplicaReader.ReadStatus.OK, List.of(new TableValue(8, frame))),
-        new OwnedReadRequest(
-            chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
-        new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
-        OwnedReadRequest.ofClosedReplica(chunk, List.of(new byte[] {1}), 2, 1024, 7, ref()),
+        new OwnedReadRequest(chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), Mode.NEWEST),
+        new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), Mode.FIRST),
         new OwnedReadRequest.OwnedValues(
             7,
             Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas)),
@@ -200,6 +198,7 @@ final class DataSerializerTest {
         new OwnedReadRequest.OwnedEntries(
             7,
             Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas)),
+            9,
             List.of(
                 new ReplicaReader.ReadReply(
                     7, ReplicaReader.ReadStatus.OK, List.of(frame), 0, 9, 1))),

@@ -69,7 +69,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -290,16 +289,7 @@ final class GoldenSamples {
         GoldenSamples::readReply);
     samples.put(
         "owner-read",
-        new OwnedReadRequest(
-            CHUNK,
-            List.of(KEY),
-            2,
-            ref.narrow(),
-            OptionalInt.of(3),
-            OptionalInt.empty(),
-            true,
-            Optional.empty()));
-    samples.put("read-index", new OwnedReadRequest.ReadIndex(2, Optional.empty(), 3));
+        new OwnedReadRequest(CHUNK, List.of(KEY), 2, ref.narrow(), ValueSearch.Mode.NEWEST));
     samples.put("get-replica-nodes", new GetReplicaNodes(2, CHUNK, ref.narrow()));
     samples.put(
         "replica-nodes",
@@ -307,7 +297,7 @@ final class GoldenSamples {
     samples.put(
         "owner-read-reply",
         new OwnedReadRequest.OwnedEntries(
-            2, Optional.empty(), List.of(readReply(ReplicaReader.ReadStatus.OK))));
+            2, Optional.empty(), 3, List.of(readReply(ReplicaReader.ReadStatus.OK))));
     addLookups(samples, ref);
   }
 

@@ -3,7 +3,6 @@ package dev.ringo.request.read;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -14,7 +13,7 @@ import java.util.function.Supplier;
  * Runs reads of this node's disk, and gives up on those that another replica would answer sooner.
  * Thread-safe.
  */
-public final class LocalReads {
+final class DiskQueue {
 
   private static final Duration TIMEOUT = Duration.ofMillis(300);
 
@@ -24,30 +23,34 @@ public final class LocalReads {
   /** While any read is overdue, no further one is queued. */
   private final AtomicInteger overdue = new AtomicInteger();
 
-  public LocalReads(ActorSystem<?> system, Executor disk) {
+  DiskQueue(ActorSystem<?> system, Executor disk) {
     this.system = system;
     this.disk = disk;
   }
 
-  public boolean isStalled() {
+  boolean isStalled() {
     return overdue.get() > 0;
   }
 
-  /** Returns the result of a read, or empty if it fails or times out. */
-  public <T> CompletionStage<Optional<T>> run(Supplier<Optional<T>> read) {
-    CompletableFuture<Optional<T>> running =
-        CompletableFuture.supplyAsync(read, disk)
+  <T> CompletableFuture<T> run(Supplier<T> read) {
+    return CompletableFuture.supplyAsync(read, disk);
+  }
+
+  /** Returns the result of a read, or a fallback if it fails or times out. */
+  <T> CompletionStage<T> runOrElse(Supplier<T> read, T fallback) {
+    CompletableFuture<T> running =
+        run(read)
             .exceptionally(
                 failure -> {
                   system
                       .log()
                       .warn("A read of this node's replica failed, so another is tried", failure);
-                  return Optional.empty();
+                  return fallback;
                 });
     if (running.isDone()) {
       return running;
     }
-    CompletableFuture<Optional<T>> result = running.copy();
+    CompletableFuture<T> result = running.copy();
     Cancellable timer =
         system
             .scheduler()
@@ -56,7 +59,7 @@ public final class LocalReads {
                 () -> {
                   overdue.incrementAndGet();
                   var unused = running.whenComplete((late, failure) -> overdue.decrementAndGet());
-                  result.complete(Optional.empty());
+                  result.complete(fallback);
                 },
                 system.executionContext());
     return result.whenComplete((found, failure) -> timer.cancel());

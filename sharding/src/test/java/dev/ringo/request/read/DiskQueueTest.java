@@ -1,16 +1,15 @@
-package dev.ringo.client.internal;
+package dev.ringo.request.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import dev.ringo.request.read.LocalReads;
+import dev.ringo.client.internal.LocalCluster;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-final class LocalReadsTest {
+final class DiskQueueTest {
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit testKit = ActorTestKit.create();
@@ -18,9 +17,9 @@ final class LocalReadsTest {
   @Test
   void aHangingDiskIsAvoidedUntilItAnswers() throws Exception {
     Queue<Runnable> disk = new ArrayDeque<>();
-    LocalReads reads = new LocalReads(testKit.system(), disk::add);
+    DiskQueue reads = new DiskQueue(testKit.system(), disk::add);
 
-    assertThat(LocalCluster.await(reads.run(() -> Optional.of("late")))).isEmpty();
+    assertThat(LocalCluster.await(reads.runOrElse(() -> "late", "fallback"))).isEqualTo("fallback");
     assertThat(reads.isStalled()).isTrue();
 
     disk.remove().run();
