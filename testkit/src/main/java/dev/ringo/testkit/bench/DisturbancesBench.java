@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -57,12 +56,6 @@ final class DisturbancesBench implements Callable<Integer> {
       description = "CPU cap of each node, which needs root; 0 for none (${DEFAULT-VALUE}).")
   private double cores = 0.5;
 
-  @Option(
-      names = "--launcher",
-      paramLabel = "FILE",
-      description = "The script ringo that starts the nodes, to measure another build.")
-  private Optional<Path> launcher = Optional.empty();
-
   @Mixin private Processes processes;
 
   @Override
@@ -103,15 +96,9 @@ final class DisturbancesBench implements Callable<Integer> {
     if (!spec.environment().isEmpty()) {
       throw CommandFailure.usage("--fsync-delay does not apply here: use --delay");
     }
-    if (!launcher.map(Files::isExecutable).orElse(true)) {
-      throw CommandFailure.usage("--launcher must be the path of a script ringo");
-    }
+
     Stream<String> settings =
         Stream.concat(Stream.of("ringo.domain.chunk-size=4MiB"), spec.settings().stream());
-    return launcher
-        .map(Path::toAbsolutePath)
-        .map(spec::withLauncher)
-        .orElse(spec)
-        .withSettings(settings.toArray(String[]::new));
+    return spec.withSettings(settings.toArray(String[]::new));
   }
 }

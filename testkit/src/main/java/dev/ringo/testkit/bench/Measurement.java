@@ -24,6 +24,7 @@ final class Measurement {
 
   private final Histogram nanos = new ConcurrentHistogram(Duration.ofMinutes(10).toNanos(), DIGITS);
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
+  private final LongAdder completed = new LongAdder();
   private final long from;
   private volatile long until;
   private final double switchesBefore = contextSwitches();
@@ -52,7 +53,7 @@ final class Measurement {
    * Returns the CPU time of all child processes per request, in milliseconds. Includes the warm-up.
    */
   double cpuMillis() {
-    return cpu.toNanos() / 1e6 / nanos.getTotalCount();
+    return cpu.toNanos() / 1e6 / completed();
   }
 
   private static Duration serverCpuTime() {
@@ -67,7 +68,7 @@ final class Measurement {
    * on Linux.
    */
   double switches() {
-    return switches / nanos.getTotalCount();
+    return switches / completed();
   }
 
   private static double contextSwitches() {
@@ -88,6 +89,7 @@ final class Measurement {
 
   /** Counts a request. Returns whether it succeeded. */
   boolean add(long startNanos, Throwable error) {
+    completed.increment();
     long now = System.nanoTime();
     if (counts(now) && error == null) {
       nanos.recordValue(Math.min(now - startNanos, nanos.getHighestTrackableValue()));
@@ -109,6 +111,11 @@ final class Measurement {
     } catch (IllegalStateException e) {
       return add(startNanos, e);
     }
+  }
+
+  /** Returns the number of all requests, even if they failed or were not recorded. */
+  long completed() {
+    return completed.sum();
   }
 
   long failures() {

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
@@ -7,7 +9,6 @@ import dev.ringo.testkit.harness.ProcessHarness;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,20 +51,57 @@ final class ObjectStores {
 
   static Peer seaweedFs(Processes processes) throws IOException {
     ObjectStores store = new ObjectStores(processes);
-    int[] ports = store.weed("master", "-mdir=.", "-peers=none", "-telemetry=false");
-    String master = "-master=" + HOST + ":" + ports[0] + "." + ports[1];
+    return store.awaitPut(HttpPeer.ofObjects(urlOf(store.weedCluster()[0]), BUCKET, "?fsync=true"));
+  }
+
+  static Peer seaweedFsS3(Processes processes) throws IOException {
+    ObjectStores store = new ObjectStores(processes);
+    AwsBasicCredentials root = AwsBasicCredentials.create("bench", UUID.randomUUID().toString());
+    Path identities =
+        Files.writeString(
+            store.data.resolve("s3.json"),
+            """
+    {"identities": [{"name": "bench", "actions": ["Admin"],
+      "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+    """
+                .formatted(root.accessKeyId(), root.secretAccessKey()));
+    int[] filer = store.weedCluster();
+    // An S3 request cannot ask for replicas or fsync.
+    store.awaitPut(
+        HttpPeer.ofObjects(urlOf(filer[0]), "etc/seaweedfs", ""),
+        "filer.conf",
+        """
+    {"locations": [{"locationPrefix": "/buckets/", "replication": "002", "fsync": true}]}
+    """);
+    int[] ports =
+        store.weed(
+            "s3",
+            "-filer=" + weedAddress(filer),
+            "-port.iceberg=0",
+            "-localSocket=s3.sock",
+            "-config=" + identities.toAbsolutePath());
+    return store.signedBucket(List.of(urlOf(ports[0])), root);
+  }
+
+  /** Starts a master, the volume servers and a filer, and returns the filer's ports. */
+  private int[] weedCluster() throws IOException {
+    String ip = "-ip=" + HOST;
+    String master =
+        "-master=" + weedAddress(weed("master", ip, "-mdir=.", "-peers=none", "-telemetry=false"));
     for (int node = 0; node < Processes.NODES; node++) {
-      store.weed("volume", master, "-dir=.", "-max=100");
+      weed("volume", ip, master, "-dir=.", "-max=100");
     }
-    int[] filer =
-        store.weed("filer", master, "-defaultReplicaPlacement=002", "-localSocket=filer.sock");
-    return store.awaitPut(HttpPeer.ofObjects(urlOf(filer[0]), BUCKET, "?fsync=true"));
+    return weed("filer", ip, master, "-defaultReplicaPlacement=002", "-localSocket=filer.sock");
+  }
+
+  private static String weedAddress(int[] ports) {
+    return HOST + ":" + ports[0] + "." + ports[1];
   }
 
   /** Starts a SeaweedFS server, and returns its HTTP and gRPC ports. */
   private int[] weed(String role, String... options) throws IOException {
     int[] ports = FreePorts.choose(2);
-    ProcessBuilder server = new ProcessBuilder("weed", "-logtostderr", role, "-ip=" + HOST);
+    ProcessBuilder server = new ProcessBuilder("weed", "-logtostderr", role);
     Collections.addAll(
         server.command(), "-ip.bind=" + HOST, "-port=" + ports[0], "-port.grpc=" + ports[1]);
     Collections.addAll(server.command(), options);
@@ -143,9 +181,17 @@ final class ObjectStores {
   }
 
   private Peer awaitPut(Peer peer) {
-    byte[] probe = "ready".getBytes(StandardCharsets.US_ASCII);
-    await(() -> peer.put().apply(probe, probe).toCompletableFuture().join());
+    awaitPut(peer, "ready", "ready");
     return peer;
+  }
+
+  private void awaitPut(Peer peer, String key, String value) {
+    await(
+        () ->
+            peer.put()
+                .apply(key.getBytes(UTF_8), value.getBytes(UTF_8))
+                .toCompletableFuture()
+                .join());
   }
 
   /** Repeats a request until the servers have started. */

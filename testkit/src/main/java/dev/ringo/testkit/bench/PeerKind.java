@@ -31,8 +31,14 @@ enum PeerKind {
   /** Three plain files on disk for each value. */
   FILES(DiskPeers::files),
 
+  /** One bare Akka HTTP server with Ringo's checksums and three synced copies on disk. */
+  FLOOR(FloorServer::start),
+
   /** A master, a filer and three volume servers on disk. Puts ask for three replicas and fsync. */
   SEAWEEDFS(ObjectStores::seaweedFs),
+
+  /** Like {@link #SEAWEEDFS}, through its S3 server. Requests are signed. */
+  SEAWEEDFS_S3(ObjectStores::seaweedFsS3),
 
   /** One process with erasure coding over three directories on disk. Requests are signed. */
   MINIO(ObjectStores::minio),
@@ -72,13 +78,17 @@ enum PeerKind {
   }
 
   boolean isOnDisk() {
-    return this == RINGO_DISK || this == RINGO_S3 || this == FILES || program().isPresent();
+    return this == RINGO_DISK
+        || this == RINGO_S3
+        || this == FILES
+        || this == FLOOR
+        || program().isPresent();
   }
 
   /** Returns the program that has to be on the {@code PATH}. */
   Optional<String> program() {
     return switch (this) {
-      case SEAWEEDFS -> Optional.of("weed");
+      case SEAWEEDFS, SEAWEEDFS_S3 -> Optional.of("weed");
       case MINIO -> Optional.of("minio");
       default -> Optional.empty();
     };

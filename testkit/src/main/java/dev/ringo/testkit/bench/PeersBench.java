@@ -2,6 +2,7 @@ package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -41,8 +43,8 @@ final class PeersBench implements Callable<Integer> {
       description =
           "Systems to measure: ringo-http, ringo-https, ringo-domains, ringo-tables,"
               + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk, files,"
-              + " ringo-s3, seaweedfs and minio on disk. The last two need weed and minio on the PATH. By"
-              + " default all but these two, ringo-s3, ringo-https and Ratis.")
+              + " ringo-s3, floor, seaweedfs, seaweedfs-s3 and minio on disk. The last three need"
+              + " weed or minio on the PATH. By default all but the last five, ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -94,6 +96,13 @@ final class PeersBench implements Callable<Integer> {
           "Ends a run of puts on disk early, so that a fast store cannot fill the disk (${DEFAULT-VALUE}).")
   private int megabytes = 500;
 
+  @Option(
+      names = "--count",
+      description =
+          "Counts messages, thread switches, system calls and allocated bytes per request on disk,"
+              + " in one more run. Switches and calls need perf and root.")
+  private boolean counts;
+
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
@@ -114,12 +123,17 @@ final class PeersBench implements Callable<Integer> {
     }
     List<ObjectLoad.Shape> shapes = objects.stream().map(ObjectLoad.Shape::parse).toList();
     if (here != null) {
+      Optional<Path> counters = counts ? Optional.of(processes.addCounters()) : Optional.empty();
       try (Peer peer = here.start(processes)) {
         if (here.isOnDisk()) {
-          measureOnDisk(
+          List<ObjectLoad> loads =
               shapes.stream()
                   .map(shape -> new ObjectLoad(peer, shape, keys, megabytes * MB))
-                  .toList());
+                  .toList();
+          measureOnDisk(loads);
+          if (counters.isPresent()) {
+            count(loads, counters.get());
+          }
         } else {
           measure(peer);
         }
@@ -153,13 +167,25 @@ final class PeersBench implements Callable<Integer> {
       report("cold put", load.shape(), List.of(load.puts(cold)));
       report("cold get", load.shape(), List.of(load.gets(cold)));
     }
-    Duration half = Duration.ofSeconds(warmUp).dividedBy(2);
-    for (ObjectLoad load : loads) {
-      var unused = List.of(load.puts(half), load.gets(half));
+    // The sizes take turns, since each new one makes a JVM discard compiled code.
+    for (int second = 0; second < warmUp; second += 2) {
+      for (ObjectLoad load : loads) {
+        var unused = List.of(load.puts(Duration.ofSeconds(1)), load.gets(Duration.ofSeconds(1)));
+      }
     }
     for (ObjectLoad load : loads) {
       report("put", load.shape(), repeat(load::puts));
       report("get", load.shape(), repeat(load::gets));
+    }
+  }
+
+  private void count(List<ObjectLoad> loads, Path counters) throws IOException {
+    Duration time = Duration.ofSeconds(seconds);
+    for (ObjectLoad load : loads) {
+      RequestCosts puts = RequestCosts.count(counters, () -> load.puts(time));
+      System.out.println(PeersTable.line("put " + load.shape(), here, puts));
+      RequestCosts gets = RequestCosts.count(counters, () -> load.gets(time));
+      System.out.println(PeersTable.line("get " + load.shape(), here, gets));
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.TextTable;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,8 +19,10 @@ final class PeersTable {
       double rate, double p50, double p99, double cpu, double switches, double failed) {}
 
   private static final String MARK = "result\t";
+  private static final String COSTS = "costs\t";
 
   private final Map<String, Map<PeerKind, Result>> byLoad = new LinkedHashMap<>();
+  private final List<Object[]> costs = new ArrayList<>();
 
   /** Returns the line in which a child process reports a result. */
   static String line(String load, Measurement measured) {
@@ -33,6 +37,14 @@ final class PeersTable {
         .collect(Collectors.joining("\t", MARK + load + "\t", ""));
   }
 
+  /** Returns the line in which a child process reports what it has counted. */
+  static String line(String load, PeerKind system, RequestCosts costs) {
+    return DoubleStream.of(
+            costs.messages(), costs.switches(), costs.systemCalls(), costs.allocatedBytes() / 1e3)
+        .mapToObj(figure -> Double.isNaN(figure) ? "-" : format(figure))
+        .collect(Collectors.joining("\t", COSTS + load + "\t" + system + "\t", ""));
+  }
+
   /** Adds a result from a line of a child process. Ignores other lines. */
   void add(PeerKind system, String line) {
     if (line.startsWith(MARK)) {
@@ -43,6 +55,8 @@ final class PeersTable {
           .put(
               system,
               new Result(figures[0], figures[1], figures[2], figures[3], figures[4], figures[5]));
+    } else if (line.startsWith(COSTS)) {
+      costs.add(line.substring(COSTS.length()).split("\t", -1));
     }
   }
 
@@ -73,7 +87,15 @@ final class PeersTable {
                         format(result.switches()),
                         format(100 * result.failed()),
                         ratios(system, results))));
-    return table.toString();
+    return costs.isEmpty() ? table.toString() : table + System.lineSeparator() + costTable();
+  }
+
+  private TextTable costTable() {
+    TextTable table =
+        new TextTable(
+            "per request", "system", "messages", "thread switches", "system calls", "allocated kB");
+    costs.forEach(table::add);
+    return table;
   }
 
   private static String ratios(PeerKind system, Map<PeerKind, Result> results) {

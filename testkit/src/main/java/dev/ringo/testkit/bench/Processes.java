@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -27,6 +28,9 @@ final class Processes {
 
   static final int NODES = 3;
   private static final String READY = "ready";
+
+  /** The system property in which the launcher passes the JVM options of {@code ringo start}. */
+  private static final String NODE_OPTIONS = "ringo.node.jvm";
 
   @Option(
       names = "--heap",
@@ -56,6 +60,31 @@ final class Processes {
   @Option(names = "--logs", paramLabel = "DIR", description = "Log directory (${DEFAULT-VALUE}).")
   private Path logs = Path.of("target/bench");
 
+  @Option(
+      names = "--launcher",
+      paramLabel = "FILE",
+      description = "The script ringo that starts the nodes, to measure another build.")
+  private Optional<Path> launcher = Optional.empty();
+
+  private Optional<String> countersOption = Optional.empty();
+
+  /** Adds {@link JvmCounters} to the nodes that start from now on, and returns their directory. */
+  Path addCounters() throws IOException {
+    Path directory = DiskPeers.directory(this).toAbsolutePath();
+    countersOption = Optional.of(JvmCounters.jvmOption(directory));
+    return directory;
+  }
+
+  /** Returns the JVM options of a node, with or without those that a launcher would add. */
+  private List<String> nodeOptions(boolean withoutLauncher) {
+    String ofStart = withoutLauncher ? System.getProperty(NODE_OPTIONS, "") : "";
+    List<String> options = new ArrayList<>(List.of(ofStart.split(" ")));
+    options.remove("");
+    options.addAll(jvmOptions());
+    countersOption.ifPresent(options::add);
+    return options;
+  }
+
   private List<String> jvmOptions() {
     List<String> options = new ArrayList<>();
     options.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
@@ -73,12 +102,15 @@ final class Processes {
    * Returns a node with the compiler options of {@code ringo start}, which the launcher provides.
    */
   NodeSpec node() {
-    Stream<String> compiler =
-        Stream.ofNullable(System.getProperty("ringo.node.jvm"))
-            .flatMap(options -> Stream.of(options.split(" ")));
+    if (!launcher.map(Files::isExecutable).orElse(true)) {
+      throw CommandFailure.usage("--launcher must be the path of a script ringo");
+    }
     NodeSpec node =
-        NodeSpec.DEFAULT
-            .withJvmOptions(Stream.concat(compiler, jvmOptions().stream()).toArray(String[]::new))
+        launcher
+            .map(Path::toAbsolutePath)
+            .map(NodeSpec.DEFAULT::withLauncher)
+            .orElse(NodeSpec.DEFAULT)
+            .withJvmOptions(nodeOptions(launcher.isEmpty()).toArray(String[]::new))
             .withSettings(settings.toArray(String[]::new));
     if (fsyncDelay < 0) {
       throw CommandFailure.usage("--fsync-delay must be 0 or more");
@@ -113,6 +145,16 @@ final class Processes {
    * the arguments. Returns all ports.
    */
   String startServers(int count, Class<?> server, String... arguments) throws IOException {
+    return launch(count, jvmOptions(), server, arguments);
+  }
+
+  /** Like {@link #startServers}, for one server with the JVM options of a node. */
+  String startLikeNode(Class<?> server, String... arguments) throws IOException {
+    return launch(1, nodeOptions(true), server, arguments);
+  }
+
+  private String launch(int count, List<String> options, Class<?> server, String... arguments)
+      throws IOException {
     int[] ports = FreePorts.choose(count);
     String all = Arrays.stream(ports).mapToObj(Integer::toString).collect(Collectors.joining(","));
     Files.createDirectories(logs);
@@ -121,7 +163,7 @@ final class Processes {
       List<String> line = new ArrayList<>(List.of(Integer.toString(port), all));
       line.addAll(List.of(arguments));
       Path log = logs.resolve(server.getSimpleName() + "-" + port + ".log");
-      started.add(start(server.getName(), line, Redirect.to(log.toFile())));
+      started.add(start(options, server.getName(), line, Redirect.to(log.toFile())));
     }
     for (Process process : started) {
       if (process.inputReader(StandardCharsets.UTF_8).lines().noneMatch(READY::equals)) {
@@ -140,7 +182,9 @@ final class Processes {
 
   /** Runs a program, and returns the lines of its output. */
   List<String> run(String main, List<String> arguments) throws IOException, InterruptedException {
-    Process process = start(main, arguments, Redirect.INHERIT);
+    List<String> options = jvmOptions();
+    options.add("-D" + NODE_OPTIONS + "=" + System.getProperty(NODE_OPTIONS, ""));
+    Process process = start(options, main, arguments, Redirect.INHERIT);
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "bench-end"));
     List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
     if (process.waitFor() != 0) {
@@ -160,8 +204,10 @@ final class Processes {
     return program.redirectError(Redirect.appendTo(logs.resolve(log).toFile())).start();
   }
 
-  private Process start(String main, List<String> arguments, Redirect errors) throws IOException {
-    return java(jvmOptions(), main, arguments).redirectError(errors).start();
+  private static Process start(
+      List<String> options, String main, List<String> arguments, Redirect errors)
+      throws IOException {
+    return java(options, main, arguments).redirectError(errors).start();
   }
 
   private static ProcessBuilder java(List<String> options, String main, List<String> arguments) {

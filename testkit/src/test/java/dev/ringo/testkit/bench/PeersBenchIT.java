@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.ringo.node.Main;
 import dev.ringo.testkit.harness.NodeSpec;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,5 +45,22 @@ final class PeersBenchIT {
                 "--jvm-option=-Dringo.test.launcher=" + NodeSpec.SMALL.launcher().orElseThrow(),
                 "--logs=" + Path.of("target", "peers-it", kind.name()));
     assertThat(exitCode).isZero();
+  }
+
+  @Test
+  void theFloorsMessagesAndAllocationsAreCounted(@TempDir Path logs) throws Exception {
+    String arguments =
+        "peers --here=floor --count --objects=1000x2 --keys=2 --megabytes=20 --runs=1 --seconds=1 --warm-up=0 --jvm-option=-XX:TieredStopAtLevel=1";
+    List<String> lines =
+        new Processes()
+            .run(
+                BenchCommand.class.getName(),
+                Stream.concat(Stream.of(arguments.split(" ")), Stream.of("--logs=" + logs))
+                    .toList());
+
+    String[] get = lines.get(lines.size() - 1).replace(",", "").split("\t", -1);
+    assertThat(get).startsWith("costs", "get 1 MB 2", "floor");
+    assertThat(Double.parseDouble(get[3])).as("messages").isGreaterThan(4);
+    assertThat(Double.parseDouble(get[6])).as("allocated kB").isGreaterThan(1000);
   }
 }
