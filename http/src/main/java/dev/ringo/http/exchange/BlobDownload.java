@@ -41,10 +41,10 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   private final FailedDownloads failed;
   private final Value value;
   private final ByteRange range;
-  private final int pieceBytes;
+  private final boolean isBuffered;
 
-  private BlobDownload(GatewayContext context, Value value, ByteRange range, int pieceBytes) {
-    this.pieceBytes = pieceBytes;
+  private BlobDownload(GatewayContext context, Value value, ByteRange range, boolean isBuffered) {
+    this.isBuffered = isBuffered;
     this.client = context.client();
     this.budget = context.budgets().blocks();
     this.failed = context.failedDownloads();
@@ -54,14 +54,13 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
   /** Streams a value as a part of a reply, whose stages each buffer a piece. */
   public static Source<ByteString, NotUsed> of(GatewayContext context, Value value) {
-    return new BlobDownload(context, value, new ByteRange(0, value.length()), StreamedReply.PIECE)
-        .source();
+    return new BlobDownload(context, value, new ByteRange(0, value.length()), true).source();
   }
 
   /** Streams a range of a value as a whole body. Fails as {@link RingoClient#stream} does. */
   public static Source<ByteString, NotUsed> of(
       GatewayContext context, Value value, ByteRange range) {
-    return new BlobDownload(context, value, range, StreamedReply.BODY_PIECE).source();
+    return new BlobDownload(context, value, range, false).source();
   }
 
   private Source<ByteString, NotUsed> source() {
@@ -176,11 +175,11 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     }
 
     private void send() {
-      // A slice that waits downstream would keep its whole block in memory.
-      ByteString piece = unsent.take(pieceBytes).compact();
+      ByteString piece = unsent.take(isBuffered ? StreamedReply.PIECE : StreamedReply.BODY_PIECE);
       unsent = unsent.drop(piece.size());
       offset += piece.size();
-      push(out, piece);
+      // A slice that waits downstream would keep its whole block in memory.
+      push(out, isBuffered ? piece.compact() : piece);
       if (offset == range.to()) {
         completeStage();
       } else if (offset < read.end()) {

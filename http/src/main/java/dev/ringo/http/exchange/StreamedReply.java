@@ -29,7 +29,7 @@ public final class StreamedReply {
   public static final int PIECE = 16 * 1024;
 
   /** The size of the pieces of a body that no further stages buffer, in bytes. */
-  static final int BODY_PIECE = 64 * 1024;
+  static final int BODY_PIECE = 128 * 1024;
 
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
@@ -48,15 +48,16 @@ public final class StreamedReply {
     return of(pieces, body -> HttpEntities.create(type, length, body));
   }
 
-  /** Returns a small body as a strict entity, or streams a larger one if the budget allows. */
+  /** Returns a body, or a refusal if it exceeds {@link #PIECE} and the budget is exhausted. */
   public static HttpResponse inMemory(
       ContentType type, ByteString body, long held, ByteBudget budget) {
-    if (body.size() <= PIECE) {
-      return HttpResponse.create().withEntity(HttpEntities.create(type, body.compact()));
+    if (body.size() > PIECE && !budget.makeRoom(held)) {
+      return Refusal.TOO_MANY_REPLIES.reply();
     }
-    return budget.makeRoom(held)
-        ? ofLength(type, body.size(), budget.holdDuring(pieces(body, BODY_PIECE), held))
-        : Refusal.TOO_MANY_REPLIES.reply();
+    // A stream of one piece would release its charge at once.
+    return body.size() <= BODY_PIECE
+        ? HttpResponse.create().withEntity(HttpEntities.create(type, body.compact()))
+        : ofLength(type, body.size(), budget.holdDuring(pieces(body, BODY_PIECE), held));
   }
 
   /** Returns a range of a value, or a refusal if the budget is exhausted. */

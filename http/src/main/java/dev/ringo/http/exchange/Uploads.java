@@ -1,6 +1,6 @@
 package dev.ringo.http.exchange;
 
-import akka.NotUsed;
+import akka.Done;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpProtocols;
 import akka.http.javadsl.model.HttpRequest;
@@ -9,6 +9,7 @@ import akka.http.javadsl.model.RequestEntity;
 import akka.http.scaladsl.model.EntityStreamException;
 import akka.stream.Attributes;
 import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.util.ByteString;
 import dev.ringo.client.RingoClient;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -151,12 +153,10 @@ public final class Uploads {
     long max = coding.length().orElse(limits.max());
     boolean mayBeBlob = max > limits.inline();
     Executor hashing = max > MAX_BYTES_ON_EVENT_LOOP ? ForkJoinPool.commonPool() : Runnable::run;
-    Flow<ByteString, ByteString, NotUsed> consume =
-        Flow.<ByteString>create().takeWhile(part -> body.add(coding.decoder().apply(part)));
+    Predicate<ByteString> consume = part -> body.add(coding.decoder().apply(part));
     return parts
         .parts()
-        .via(mayBeBlob ? onDisk(consume, parts) : consume)
-        .runWith(Sink.ignore(), context.materializer())
+        .runWith(mayBeBlob ? onDisk(consume, parts) : sinkOf(consume), context.materializer())
         .handleAsync(
             (done, failure) ->
                 body.finish(
@@ -165,10 +165,20 @@ public final class Uploads {
         .thenCompose(answer -> answer);
   }
 
-  /** Runs a flow on the disk's threads, and charges for the parts that wait for it. */
-  private Flow<ByteString, ByteString, NotUsed> onDisk(
-      Flow<ByteString, ByteString, NotUsed> consume, StreamedBody body) {
+  private static Sink<ByteString, CompletionStage<Done>> sinkOf(Predicate<ByteString> consume) {
+    return Flow.<ByteString>create().takeWhile(consume::test).toMat(Sink.ignore(), Keep.right());
+  }
+
+  /** Consumes parts on the disk's threads, and charges for those that wait. */
+  private Sink<ByteString, CompletionStage<Done>> onDisk(
+      Predicate<ByteString> consume, StreamedBody body) {
     Charge queued = Charge.to(context.budgets().uploads());
+    Predicate<ByteString> releasing =
+        part -> {
+          boolean wantsMore = consume.test(part);
+          queued.add(-QUEUED_COPIES * part.size());
+          return wantsMore;
+        };
     return Flow.<ByteString>create()
         .map(
             part -> {
@@ -177,17 +187,10 @@ public final class Uploads {
               }
               return part;
             })
-        .via(consume.async(DISK).addAttributes(SMALL_BUFFER))
-        .map(
-            part -> {
-              queued.add(-QUEUED_COPIES * part.size());
-              return part;
-            })
-        .watchTermination(
-            (nothing, done) -> {
-              done.whenCompleteAsync((end, failure) -> queued.close(), Runnable::run);
-              return nothing;
-            });
+        .toMat(
+            sinkOf(releasing).async(DISK).addAttributes(SMALL_BUFFER),
+            (nothing, done) ->
+                done.whenCompleteAsync((end, failure) -> queued.close(), Runnable::run));
   }
 
   /** Returns a body for a reader that keeps none of it in memory. */

@@ -74,6 +74,9 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     /** Whether received bytes are dropped; guarded by this. */
     private boolean discards;
 
+    /** Set during a write, after which the stage itself checks whether the channel is writable. */
+    private volatile boolean isWriting;
+
     private boolean hasEnded;
     private boolean isLast;
     private boolean isClosed;
@@ -152,7 +155,9 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       }
       ByteBuf buffer = channel.alloc().ioBuffer(bytes.size());
       bytes.getByteBuffers().forEach(buffer::writeBytes);
+      isWriting = true;
       channel.writeAndFlush(buffer, channel.voidPromise());
+      isWriting = false;
       if (channel.isWritable()) {
         pull(in);
       }
@@ -226,7 +231,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
       @Override
       public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (channel.isWritable()) {
+        if (!isWriting && channel.isWritable()) {
           writable.invoke(Done.getInstance());
         }
       }
