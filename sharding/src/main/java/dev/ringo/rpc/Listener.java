@@ -11,12 +11,14 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -51,6 +53,10 @@ final class Listener {
 
   /** Maximum bytes buffered for a slow member; further messages go over Akka's remoting. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 20, 8 << 20);
+
+  /** Netty's default ends at 64 KiB, so that it would assemble each block from five reads. */
+  private static final RecvByteBufAllocator READ_SIZES =
+      new AdaptiveRecvByteBufAllocator(64, 2048, 512 * 1024).maxMessagesPerRead(4);
 
   private final TransportSettings settings;
   private final Frames frames;
@@ -149,6 +155,7 @@ final class Listener {
   }
 
   private void readFrames(Channel channel, Optional<Predicate<byte[]>> handshake) {
+    channel.config().setRecvByteBufAllocator(READ_SIZES);
     channel.pipeline().addLast(new IncomingFrames(frames, settings.maxFrameBytes(), handshake));
   }
 

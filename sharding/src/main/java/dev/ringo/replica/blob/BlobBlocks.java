@@ -33,9 +33,6 @@ final class BlobBlocks {
 
   private static final Logger LOG = LoggerFactory.getLogger(BlobBlocks.class);
 
-  /** Maximum number of times that each node is asked for a block. */
-  private static final int ROUNDS = 2;
-
   /** Number of timeouts after which a late reply is discarded. */
   private static final int MAX_TIMEOUTS = 5;
 
@@ -92,8 +89,9 @@ final class BlobBlocks {
 
   /** Like {@link #get}, but also asks the second node if the block is late. */
   CompletionStage<byte[]> getHedged(int block, HedgeBudget hedges) {
-    Optional<NodeId> second = candidates().stream().skip(1).findFirst().filter(nodes::isResponsive);
-    CompletableFuture<byte[]> found = get(block);
+    List<NodeId> candidates = candidates();
+    Optional<NodeId> second = candidates.stream().skip(1).findFirst().filter(nodes::isResponsive);
+    CompletableFuture<byte[]> found = get(block, candidates);
     second.ifPresent(node -> hedges.ifLate(found, () -> ask(node, block, found)));
     return found;
   }
@@ -110,8 +108,18 @@ final class BlobBlocks {
 
   /** Returns a block; fails with an {@link IOException} if no node has it. */
   CompletableFuture<byte[]> get(int block) {
+    return get(block, candidates());
+  }
+
+  /** Asks each node twice at most. Looks them up again, as replicas may move meanwhile. */
+  private CompletableFuture<byte[]> get(int block, List<NodeId> candidates) {
     CompletableFuture<byte[]> found = new CompletableFuture<>();
-    askInRounds(block, 1, found)
+    askAll(block, candidates.iterator(), found)
+        .thenCompose(
+            done ->
+                found.isDone()
+                    ? CompletableFuture.completedFuture(done)
+                    : askAll(block, candidates().iterator(), found))
         .whenComplete(
             (done, failure) -> {
               if (!found.isDone()) {
@@ -121,15 +129,6 @@ final class BlobBlocks {
               }
             });
     return found;
-  }
-
-  /** Looks up the nodes for each round, as replicas may move while a blob is read. */
-  private CompletionStage<Void> askInRounds(int block, int round, CompletableFuture<byte[]> found) {
-    if (found.isDone() || round > ROUNDS) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return askAll(block, candidates().iterator(), found)
-        .thenCompose(done -> askInRounds(block, round + 1, found));
   }
 
   private CompletionStage<Void> askAll(

@@ -3,13 +3,11 @@ package dev.ringo.replica.blob;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
@@ -24,7 +22,6 @@ import dev.ringo.throttle.ReplicationThrottle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that serves a node's blobs, block by block, and pulls blobs for its replicas from other
- * nodes. Readers request each block, which provides backpressure.
+ * The actor that checks a node's blobs, and pulls blobs for its replicas from other nodes. Its
+ * parent, a {@link BlockServer}, receives all messages first.
  */
 public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
@@ -189,14 +186,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   public static final Executor PULLING =
       Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-pull", true));
 
-  private static final int READERS = 4;
-  private static final int BACKGROUND_READERS = 2;
   private static final int MAX_REQUESTERS = 100;
   private static final int MAX_CHECKS = 100;
   private static final int MAX_RECENT_PUTS = 1_000;
-
-  /** A staged upload is deleted after one to two such intervals without a block. */
-  private static final Duration UPLOAD_EXPIRY_INTERVAL = Duration.ofSeconds(15);
 
   /** A blob that is being checked, with the actors that asked for the check. */
   private record Checking(Check check, Set<ActorRef<Checked>> requesters) {}
@@ -206,8 +198,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final BlobFiles files;
   private final BlobNodes nodes;
   private final OrphanBlobCleaner cleaner;
-  private final ActorRef<ReadBlock> readers;
-  private final ActorRef<ReadBlock> backgroundReaders;
+
   private final ActorRef<Check> checker;
   private final PullQueue pulls;
   private final ReplicationThrottle throttle;
@@ -215,12 +206,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final Map<PullQueue.Key, Checking> checking = new HashMap<>();
 
   private final ActorRef<Pulled> onRepaired;
-  private final Executor disk;
 
   /** The chunks for which the latest puts' blobs were pulled, by name, oldest first. */
   private final Map<String, ChunkId> recentPuts = new LinkedHashMap<>();
-
-  private boolean isExpiryScheduled;
 
   private BlobHost(
       ActorContext<Command> context,
@@ -239,28 +227,18 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.pulls = new PullQueue(pullParallelism);
     this.cleaner = cleaner;
     this.throttle = throttle;
-    disk = context.getSystem().dispatchers().lookup(DISK);
-    Behavior<ReadBlock> reader =
-        Behaviors.<ReadBlock>supervise(Behaviors.receiveMessage(this::read))
-            .onFailure(SupervisorStrategy.resume());
-    readers = context.spawn(Routers.pool(READERS, reader).withRouteeProps(DISK), "readers");
-    backgroundReaders =
-        context.spawn(
-            Routers.pool(BACKGROUND_READERS, reader).withRouteeProps(BackgroundTask.DISPATCHER),
-            "background");
+
     onRepaired = context.messageAdapter(Pulled.class, Repaired::new);
     ActorRef<Command> host = context.getSelf();
     checker =
         context.spawn(
-            Behaviors.<Check>supervise(
-                    Behaviors.receiveMessage(check -> BlobHost.check(files, check, host)))
-                .onFailure(SupervisorStrategy.resume()),
+            BlobHost.<Check>resuming(Behaviors.receiveMessage(check -> check(files, check, host))),
             "checker",
             BackgroundTask.DISPATCHER);
     context.getSelf().tell(Tick.INSTANCE);
   }
 
-  /** Creates the host of a node's blobs, which has to be started with {@link #props}. */
+  /** Creates the host of a node's blobs, behind its {@link BlockServer}. */
   public static Behavior<Command> create(
       DataTransport transport,
       NodeId self,
@@ -274,21 +252,18 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             context ->
                 new BlobHost(
                     context, transport, self, files, nodes, pullParallelism, cleaner, throttle));
-    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+    return resuming(
+        Behaviors.setup(context -> new BlockServer(context, transport, files, resuming(behavior))));
   }
 
-  public static Props props() {
-    return DISK;
+  static <T> Behavior<T> resuming(Behavior<T> behavior) {
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(ReadBlock.class, this::onReadBlock)
-        .onMessage(PushBlock.class, this::onPushBlock)
-        .onMessage(DiscardUpload.class, this::onDiscardUpload)
         .onMessage(Abandon.class, this::onAbandon)
-        .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
         .onMessage(Pull.class, this::onPull)
         .onMessage(PullFinished.class, this::onPullFinished)
         .onMessage(Check.class, this::onCheck)
@@ -297,39 +272,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessageEquals(CleanupFinished.INSTANCE, this::onCleanupFinished)
         .build();
-  }
-
-  private Behavior<Command> onReadBlock(ReadBlock request) {
-    (request.isBackground() ? backgroundReaders : readers).tell(request);
-    return this;
-  }
-
-  private Behavior<ReadBlock> read(ReadBlock request) {
-    BlockRead reply = new BlockRead(request.request(), new byte[0], false);
-    try {
-      BlobFiles.Block block =
-          files.readBlock(
-              request.chunk(), request.alsoIn(), request.name(), request.from(), request.length());
-      reply = new BlockRead(request.request(), block.bytes(), block.partial());
-    } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("{} of {} cannot be read: {}", request.name(), request.chunk(), e.toString());
-    }
-    transport.tellBulk(request.replyTo(), reply);
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onPushBlock(PushBlock push) {
-    files
-        .staged()
-        .write(push.upload(), push.block(), push.bytes(), disk)
-        .thenRun(() -> transport.tell(push.replyTo(), new BlockPushed(push.block())));
-    scheduleExpiry();
-    return this;
-  }
-
-  private Behavior<Command> onDiscardUpload(DiscardUpload discard) {
-    files.staged().discard(discard.upload(), disk);
-    return this;
   }
 
   private Behavior<Command> onAbandon(Abandon abandon) {
@@ -348,21 +290,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       files.deleteUnclaimed(chunk, name);
     } catch (IOException e) {
       LOG.warn("could not delete {} of {}: {}", name, chunk, e.toString());
-    }
-  }
-
-  private Behavior<Command> onExpireUploads() {
-    isExpiryScheduled = false;
-    files.staged().discardIdle(disk);
-    scheduleExpiry();
-    return this;
-  }
-
-  private void scheduleExpiry() {
-    if (!isExpiryScheduled && !files.staged().isEmpty()) {
-      isExpiryScheduled = true;
-      getContext()
-          .scheduleOnce(UPLOAD_EXPIRY_INTERVAL, getContext().getSelf(), ExpireUploads.INSTANCE);
     }
   }
 

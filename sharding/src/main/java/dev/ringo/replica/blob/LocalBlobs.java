@@ -1,6 +1,7 @@
 package dev.ringo.replica.blob;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
 import com.typesafe.config.Config;
 import dev.ringo.format.file.FileAccess;
 import dev.ringo.metadata.MemberServices;
@@ -56,7 +57,7 @@ public record LocalBlobs(
                     new OrphanBlobCleaner(names),
                     throttle),
                 BlobHost.NAME,
-                BlobHost.props());
+                Props.empty());
     return new LocalBlobs(files, host, throttle);
   }
 }

@@ -17,6 +17,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.throttle.HedgeBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -149,5 +150,21 @@ final class BlobReaderTest extends NodesWithBlobs {
     hosts.put(node(1), hostWith(bytes));
     hosts.put(node(2), hostWith(new byte[0]));
     assertThat(blocksOf(bytes).get(0)).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void aBlockIsServedWhileAPullWaitsForTheDisk() throws Exception {
+    BlobFiles files = start(1);
+    byte[] bytes = random(3);
+    BlobRef value = receive(files, bytes).value();
+    TestProbe<BlobHost.Pulled> pulled = testKit.createTestProbe();
+    TestProbe<BlockRead> read = testKit.createTestProbe();
+    ActorRef<BlobHost.Command> host = hosts.get(node(1));
+    synchronized (files) {
+      host.tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(), true, false, pulled.ref()));
+      host.tell(new ReadBlock(CHUNK, List.of(), value.name(), 0, 3, 0, false, read.ref()));
+      assertThat(read.receiveMessage(Duration.ofSeconds(30)).bytes()).isEqualTo(bytes);
+    }
+    assertThat(pulled.receiveMessage(LIMIT).outcome()).isEqualTo(BlobHost.Outcome.COMPLETE);
   }
 }

@@ -100,8 +100,7 @@ public abstract class NodesWithBlobs {
                 nodes,
                 2,
                 leftovers,
-                new ReplicationThrottle(0, 0)),
-            BlobHost.props()));
+                new ReplicationThrottle(0, 0))));
     return files;
   }
 

@@ -72,8 +72,7 @@ final class PullOrderTest {
             nodes,
             PARALLELISM,
             new OrphanBlobCleaner(directory -> Set.of()),
-            new ReplicationThrottle(0, 0)),
-        BlobHost.props());
+            new ReplicationThrottle(0, 0)));
   }
 
   private BlobRef value(int number) {

@@ -1,0 +1,130 @@
+package dev.ringo.replica.blob;
+
+import static dev.ringo.replica.blob.BlobHost.DISK;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.Routers;
+import dev.ringo.replica.blob.BlobHost.BlockPushed;
+import dev.ringo.replica.blob.BlobHost.BlockRead;
+import dev.ringo.replica.blob.BlobHost.Command;
+import dev.ringo.replica.blob.BlobHost.DiscardUpload;
+import dev.ringo.replica.blob.BlobHost.ExpireUploads;
+import dev.ringo.replica.blob.BlobHost.PushBlock;
+import dev.ringo.replica.blob.BlobHost.ReadBlock;
+import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.storage.blob.BlobFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that serves and stages blocks. Readers request each block, which provides backpressure.
+ * It never blocks, so a block goes from its connection's thread straight to one for the disk.
+ */
+final class BlockServer extends AbstractBehavior<Command> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlockServer.class);
+  private static final int READERS = 4;
+  private static final int BACKGROUND_READERS = 2;
+
+  /** A staged upload is deleted after one to two such intervals without a block. */
+  private static final Duration UPLOAD_EXPIRY_INTERVAL = Duration.ofSeconds(15);
+
+  private final DataTransport transport;
+  private final BlobFiles files;
+  private final ActorRef<Command> host;
+  private final ActorRef<ReadBlock> readers;
+  private final ActorRef<ReadBlock> backgroundReaders;
+  private final Executor disk;
+  private boolean isExpiryScheduled;
+
+  BlockServer(
+      ActorContext<Command> context,
+      DataTransport transport,
+      BlobFiles files,
+      Behavior<Command> host) {
+    super(context);
+    this.transport = transport;
+    this.files = files;
+    this.host = context.spawn(host, "host", DISK);
+    disk = context.getSystem().dispatchers().lookup(DISK);
+    Behavior<ReadBlock> reader = BlobHost.resuming(Behaviors.receiveMessage(this::read));
+    readers = context.spawn(Routers.pool(READERS, reader).withRouteeProps(DISK), "readers");
+    backgroundReaders =
+        context.spawn(
+            Routers.pool(BACKGROUND_READERS, reader).withRouteeProps(BackgroundTask.DISPATCHER),
+            "background");
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ReadBlock.class, this::onReadBlock)
+        .onMessage(PushBlock.class, this::onPushBlock)
+        .onMessage(DiscardUpload.class, this::onDiscardUpload)
+        .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
+        .onAnyMessage(this::forward)
+        .build();
+  }
+
+  private Behavior<Command> forward(Command command) {
+    host.tell(command);
+    return this;
+  }
+
+  private Behavior<Command> onReadBlock(ReadBlock request) {
+    (request.isBackground() ? backgroundReaders : readers).tell(request);
+    return this;
+  }
+
+  private Behavior<ReadBlock> read(ReadBlock request) {
+    BlockRead reply = new BlockRead(request.request(), new byte[0], false);
+    try {
+      BlobFiles.Block block =
+          files.readBlock(
+              request.chunk(), request.alsoIn(), request.name(), request.from(), request.length());
+      reply = new BlockRead(request.request(), block.bytes(), block.partial());
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("{} of {} cannot be read: {}", request.name(), request.chunk(), e.toString());
+    }
+    transport.tellBulk(request.replyTo(), reply);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPushBlock(PushBlock push) {
+    files
+        .staged()
+        .write(push.upload(), push.block(), push.bytes(), disk)
+        .thenRun(() -> transport.tell(push.replyTo(), new BlockPushed(push.block())));
+    scheduleExpiry();
+    return this;
+  }
+
+  private Behavior<Command> onDiscardUpload(DiscardUpload discard) {
+    files.staged().discard(discard.upload(), disk);
+    return this;
+  }
+
+  private Behavior<Command> onExpireUploads() {
+    isExpiryScheduled = false;
+    files.staged().discardIdle(disk);
+    scheduleExpiry();
+    return this;
+  }
+
+  private void scheduleExpiry() {
+    if (!isExpiryScheduled && !files.staged().isEmpty()) {
+      isExpiryScheduled = true;
+      getContext()
+          .scheduleOnce(UPLOAD_EXPIRY_INTERVAL, getContext().getSelf(), ExpireUploads.INSTANCE);
+    }
+  }
+}
