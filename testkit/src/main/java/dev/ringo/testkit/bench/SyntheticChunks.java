@@ -13,8 +13,11 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.ring.StoreId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -64,21 +67,35 @@ final class SyntheticChunks {
         .toList();
   }
 
-  /** Applies the records with which owners would have created the chunks. */
+  /** Adds the chunks arc by arc, which keeps the pages that change in the CPU's cache. */
   MetadataImage toImage() {
     MetadataImage image = MetadataImage.EMPTY;
+    Map<Integer, List<ChunkInfo>> arcs = new TreeMap<>();
     for (int number = 0; number < count; number++) {
       ChunkInfo chunk = chunk(number);
       if (chunk.number() == 0) {
         image = apply(new DomainRecord.CreateDomain(chunk, List.of()), image);
       }
+      image = apply(new DomainRecord.AddChunk(chunk), image);
+      arcs.computeIfAbsent(chunk.id().shard(), any -> new ArrayList<>()).add(chunk);
+    }
+    for (ChunkInfo chunk : arcs.values().stream().flatMap(List::stream).toList()) {
       Epoch epoch = new Epoch(1L + random.nextInt(MAX_EPOCH), random.nextLong());
-      List<ReplicaId> replicas = newReplicas();
       LogPosition end = new LogPosition(epoch, 1L + random.nextInt(MAX_ENTRIES));
-      ChunkState.Change activation =
-          new ChunkState.Change(epoch, 0, replicas, List.of(), end, REPLICAS);
-      image = apply(new ChunkRecord.PlaceChunk(chunk, epoch, replicas), image);
-      image = apply(new ChunkRecord.ChangeReplicas(chunk.id(), activation), image);
+      image =
+          image.with(
+              image
+                  .chunks()
+                  .with(
+                      new ChunkState(
+                          chunk,
+                          epoch,
+                          1,
+                          ChunkState.Status.ACTIVE,
+                          newReplicas(),
+                          List.of(),
+                          end,
+                          false)));
     }
     return image;
   }
