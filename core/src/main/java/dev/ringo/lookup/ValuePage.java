@@ -60,6 +60,18 @@ public record ValuePage<V>(
     return next.followedBy(unread(remaining.subList(1, remaining.size()), incomplete));
   }
 
+  /** Whether it has values, and the next ones are in the open chunk that they are from. */
+  public boolean endsInOpenChunk() {
+    return remaining.size() == 1 && !remaining.get(0).isSealed() && remaining.get(0).first() == hit;
+  }
+
+  /** Like {@link #continuedWith}, but keeps this page's values. */
+  public ValuePage<V> extendedBy(ValuePage<V> next) {
+    ValuePage<V> rest = continuedWith(next);
+    return new ValuePage<>(
+        searched, concat(values, rest.values), rest.remaining, hit, rest.incomplete);
+  }
+
   private static <T> List<T> concat(List<T> first, List<T> second) {
     List<T> both = new ArrayList<>(first);
     both.addAll(second);

@@ -216,7 +216,9 @@ final class OwnedChunk extends Replicators {
 
   /** Returns whether the owner may stop now. Seals a chunk that is costly to take over instead. */
   boolean prepareEviction() {
-    if (isServing()) {
+    if (!isIdle()) {
+      return false;
+    } else if (isServing()) {
       step(service::beforeEviction);
     }
     return isIdle() && !isFinishing();

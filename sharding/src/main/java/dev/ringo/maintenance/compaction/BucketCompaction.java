@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -314,13 +315,17 @@ final class BucketCompaction {
     dead.and(plan.dead());
     garbage.obsolete().and(plan.dead());
     boolean needsReindexing = !garbage.obsolete().equals(obsoleteFile(replica).read());
-    if (needsReindexing) {
-      obsoleteFile(replica).write(garbage.obsolete());
-    }
+    BooleanSupplier mayProceed =
+        () -> {
+          boolean isAllowed = isApproved(chunk, plan) && catalog.policy(bucket).equals(policy);
+          if (isAllowed && needsReindexing) {
+            obsoleteFile(replica).write(garbage.obsolete());
+          }
+          return isAllowed;
+        };
     try {
       if ((needsReindexing || !dead.isEmpty())
-          && !new ReplicaRewrite(actors, replica, dead)
-              .run(() -> isApproved(chunk, plan) && catalog.policy(bucket).equals(policy))) {
+          && !new ReplicaRewrite(actors, replica, dead).run(mayProceed)) {
         return false;
       }
     } catch (IOException e) {

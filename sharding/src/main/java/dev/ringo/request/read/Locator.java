@@ -119,12 +119,21 @@ public record Locator(
     return readFrom(0, chunks.of(get.domain()), get, parts, budget)
         .thenCompose(
             found -> {
-              CompletionStage<ValuePage<Value>> first = fill(found.page(), get, budget);
+              CompletionStage<ValuePage<Value>> first =
+                  get.mode() == Mode.ALL && found.page().endsInOpenChunk()
+                      ? extend(found.page(), get, budget)
+                      : fill(found.page(), get, budget);
               return (isBackward && isIndexed && found.chunk() > 0
                       ? first.thenCompose(page -> orBefore(found.chunk(), page, get, budget))
                       : first)
                   .thenApply(found::with);
             });
+  }
+
+  /** Adds one more reply, because callers reserve much more memory for a get of several pages. */
+  private CompletionStage<ValuePage<Value>> extend(
+      ValuePage<Value> page, ReadRequest get, ReplyBudget budget) {
+    return resume(page.remaining().get(0), get, budget).thenApply(page::extendedBy);
   }
 
   private CompletionStage<ValuePage<Value>> orBefore(
