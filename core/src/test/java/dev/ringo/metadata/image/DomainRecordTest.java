@@ -40,10 +40,9 @@ final class DomainRecordTest {
   }
 
   private void apply(DomainRecord record) {
-    image =
-        copy(
-            MetadataImage.class,
-            copy(MetadataRecord.class, record).applyTo(image, ++offset).orElseThrow());
+    MetadataImage changed =
+        copy(MetadataRecord.class, record).applyTo(image, ++offset).orElseThrow();
+    image = changed.with(copy(DomainsImage.class, changed.domains()));
   }
 
   private void assertRejected(DomainRecord record, Decision reason) {

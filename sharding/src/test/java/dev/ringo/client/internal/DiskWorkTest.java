@@ -17,6 +17,7 @@ import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
 import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.VersionId;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.object.ObjectLog;
@@ -134,6 +135,19 @@ final class DiskWorkTest {
                                           .hasSize(size)))
                   .get(node))
           .isGreaterThan(GETS * (long) size * 2 / 3);
+    }
+  }
+
+  @Test
+  void aFewValuesThatExceedOneReplyAreStillOnePage() throws Exception {
+    DomainName domain = withValue("page", 10_000);
+    await(RequestSender.all(List.of(put(domain, 10_000), put(domain, 10_000))));
+    for (int member : List.of(0, 1)) {
+      var page =
+          (ValuesResult.Found<?>)
+              await(cluster.client(member).get(domain, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+      assertThat(page.values()).hasSize(3);
+      assertThat(page.more()).isEmpty();
     }
   }
 
