@@ -81,7 +81,7 @@ final class BackgroundWorkTest {
               .filter(it -> it.getString("path").contains(ChunkId.of(0, name).toString()))
               .toList();
       for (String method :
-          List.of("ReplicaReader.onFetch", "BlobHost.read", "SealedIndexStore.open")) {
+          List.of("ReplicaReader.onFetch", "BlockServer.read", "SealedIndexStore.open")) {
         assertThat(threadsIn(events, method))
             .as(method)
             .isNotEmpty()

@@ -71,13 +71,14 @@ final class ChunkPage {
     List<byte[]> all =
         Stream.concat(numbers.keySet().stream().map(ChunkPage::encodeSymbol), rows.stream())
             .toList();
-    ByteBuffer page = allocate(numbers.size(), all.size(), ByteArrays.length(all));
+    ByteBuffer page = ByteBuffer.allocate(sizeOf(all.size(), ByteArrays.length(all)));
     if (page.capacity() > MAX_BYTES && states.size() > 1) {
       int half = states.size() / 2;
       return Stream.of(states.subList(0, half), states.subList(half, states.size()))
           .flatMap(part -> of(part).stream())
           .toList();
     }
+    page.order(ByteOrder.LITTLE_ENDIAN).putInt(numbers.size()).putInt(all.size());
     int end = 0;
     for (byte[] item : all) {
       end += item.length;
@@ -87,11 +88,8 @@ final class ChunkPage {
     return List.of(new ChunkPage(page.array()));
   }
 
-  private static ByteBuffer allocate(int symbols, int items, int itemBytes) {
-    return ByteBuffer.allocate(HEADER_BYTES + items * Integer.BYTES + itemBytes)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(symbols)
-        .putInt(items);
+  private static int sizeOf(int items, int itemBytes) {
+    return HEADER_BYTES + items * Integer.BYTES + itemBytes;
   }
 
   int size() {
@@ -174,7 +172,9 @@ final class ChunkPage {
   /** Replaces the items in a range with one. */
   private ChunkPage splice(int from, int to, byte[] item, int newSymbols) {
     int growth = item.length - (offset(to) - offset(from));
-    ByteBuffer page = allocate(newSymbols, items + 1 - (to - from), offset(items) + growth);
+    int count = items + 1 - (to - from);
+    ByteBuffer page = ByteBuffer.allocate(sizeOf(count, offset(items) + growth));
+    page.order(ByteOrder.LITTLE_ENDIAN).putInt(newSymbols).putInt(count);
     page.put(bytes, HEADER_BYTES, from * Integer.BYTES);
     for (int next = to; next <= items; next++) {
       page.putInt(offset(next) + growth);
@@ -189,7 +189,7 @@ final class ChunkPage {
   }
 
   private int start(int item) {
-    return HEADER_BYTES + items * Integer.BYTES + offset(item);
+    return sizeOf(items, offset(item));
   }
 
   private WireReader reader(long item) {

@@ -149,9 +149,7 @@ final class StorageFaultsTest {
     rollBack(old);
     start(0);
     start(2);
-    Awaitility.await("the client to find the new leader")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> !Services.of(cluster.system(0)).member().log().isInMinority());
+    awaitLeaderAtClient();
     Awaitility.await("the client to know both nodes")
         .atMost(AWAIT_TIMEOUT)
         .until(
@@ -206,6 +204,7 @@ final class StorageFaultsTest {
     cluster.crash(1, 2);
     rollBack(old);
     IntStream.of(1, 2, 0).forEach(this::start);
+    awaitLeaderAtClient();
 
     assertThat(await(table.fetch(bytes("k1")))).isInstanceOf(FetchResult.Absent.class);
     awaitEverywhere(TABLE, 1);
@@ -276,6 +275,12 @@ final class StorageFaultsTest {
   private void rollBack(Path copy) throws IOException {
     Files.move(nodes.get(0).path(), root.resolve("lost"));
     Files.move(copy, nodes.get(0).path());
+  }
+
+  private void awaitLeaderAtClient() {
+    Awaitility.await("the client to find the new leader")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(Services.of(cluster.system(0)).member().log().sync(AWAIT_TIMEOUT)));
   }
 
   private void start(int node) {

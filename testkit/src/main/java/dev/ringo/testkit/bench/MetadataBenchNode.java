@@ -9,6 +9,7 @@ import akka.cluster.Cluster;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.InitialImage;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.log.ProposalOutcome;
@@ -84,7 +85,7 @@ final class MetadataBenchNode {
     system = ActorSystem.create(Behaviors.empty(), SYSTEM, setup);
     system.getWhenTerminated().thenRun(MetadataBenchNode::exit);
     RingoStore.start(system);
-    log = MetadataLog.get(system);
+    log = Services.of(system).member().log();
     boolean isNew = log.isNew();
     List<Address> seeds = List.of(new Address("akka", SYSTEM, HOST, firstPort));
     log.addSeeds(seeds);
