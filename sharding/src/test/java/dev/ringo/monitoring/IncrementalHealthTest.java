@@ -181,7 +181,8 @@ final class IncrementalHealthTest {
               .filter(any -> random.nextInt(6) == 0)
               .collect(
                   Collectors.toMap(
-                      it -> it, it -> Kind.values()[random.nextInt(Kind.values().length)])));
+                      it -> it,
+                      it -> List.of(Kind.values()).get(random.nextInt(Kind.values().length)))));
     }
   }
 

@@ -66,7 +66,7 @@ final class ChunksImageTest {
                 info(random.nextInt(30), random.nextInt(100)),
                 new Epoch(number(), number()),
                 number(),
-                ChunkState.Status.values()[i % 3],
+                List.of(ChunkState.Status.values()).get(i % 3),
                 replicas(random.nextInt(4)),
                 replicas(random.nextInt(3)),
                 new LogPosition(new Epoch(number(), number()), number()),

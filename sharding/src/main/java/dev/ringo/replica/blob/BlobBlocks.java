@@ -118,7 +118,7 @@ final class BlobBlocks {
         .thenCompose(
             done ->
                 found.isDone()
-                    ? CompletableFuture.completedFuture(done)
+                    ? CompletableFuture.completedFuture(null)
                     : askAll(block, candidates().iterator(), found))
         .whenComplete(
             (done, failure) -> {
