@@ -8,13 +8,13 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Excerpt;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
@@ -223,10 +223,7 @@ public record Access(Tokens tokens) {
             + call.partsAfter(call.dataPrefix() + "/")[0]
             + "/..."
             + (isRestore(call) ? "?" + Call.RESTORE : "")
-        : call.request()
-            .getHeader(RawRequestURI.class)
-            .map(raw -> HELD_KEY.matcher(raw.uri()).replaceAll("$1..."))
-            .orElse("");
+        : Excerpt.ofMessage(HELD_KEY.matcher(call.target()).replaceAll("$1..."));
   }
 
   private static boolean isRestore(Call call) {

@@ -66,7 +66,9 @@ public final class AccessRecord {
     forwardedFor = call.header("x-forwarded-for").orElse(null);
     method = call.request().method().value();
     operation = call.route().path();
-    if (operation.contains("<domain>") || operation.contains("<table>")) {
+    // The S3 operations split their paths only after decoding them, and record their own names.
+    if (call.route() != Route.S3
+        && (operation.contains("<domain>") || operation.contains("<table>"))) {
       String[] parts = call.path().substring(operation.indexOf('<')).split("/", 2);
       bucket = PercentEncoding.decode(parts[0]).orElse(null);
       key = parts.length > 1 ? PercentEncoding.decode(parts[1]).orElse(null) : null;

@@ -1,5 +1,7 @@
 package dev.ringo.http.exchange;
 
+import dev.ringo.model.ValueLimits;
+
 /**
  * The memory budgets of a gateway.
  *
@@ -9,4 +11,17 @@ package dev.ringo.http.exchange;
  * @param watches for idle watches
  */
 public record Budgets(
-    ByteBudget uploads, ByteBudget replies, ByteBudget blocks, ByteBudget watches) {}
+    ByteBudget uploads, ByteBudget replies, ByteBudget blocks, ByteBudget watches) {
+
+  /**
+   * Returns a token's views of these budgets. It must fit one value. Downloads take turns with the
+   * blocks, so they need no shares.
+   */
+  public Budgets shareOf(String token) {
+    return new Budgets(
+        uploads.shareOf(token, ValueLimits.MAX_INLINE),
+        replies.shareOf(token, 0),
+        blocks,
+        watches.shareOf(token, 0));
+  }
+}

@@ -1,7 +1,6 @@
 package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpMethods;
-import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,6 +8,7 @@ import java.util.regex.Pattern;
 /** The range of a value that a request asks for (RFC 9110, 14.2). {@code to} is exclusive. */
 public record ByteRange(long from, long to) {
 
+  private static final int MAX_DIGITS = 18;
   private static final Pattern ONE = Pattern.compile("bytes *= *(\\d*)-(\\d*) *");
 
   /**
@@ -43,9 +43,11 @@ public record ByteRange(long from, long to) {
 
   /** Parses a bound of any length, saturating beyond the size of any value; -1 if it is omitted. */
   private static long bound(String digits) {
-    return digits.isEmpty()
-        ? -1
-        : new BigInteger(digits).min(BigInteger.valueOf(Long.MAX_VALUE - 1)).longValue();
+    String significant = digits.replaceFirst("^0+(?=.)", "");
+    if (significant.length() > MAX_DIGITS) {
+      return Long.MAX_VALUE - 1;
+    }
+    return digits.isEmpty() ? -1 : Long.parseLong(significant);
   }
 
   public long length() {

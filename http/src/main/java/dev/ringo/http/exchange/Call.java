@@ -1,5 +1,7 @@
 package dev.ringo.http.exchange;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
@@ -54,13 +56,19 @@ public record Call(
       Pattern.compile(".*;q=0(\\.0*)?(;.*)?").asMatchPredicate();
 
   public static Call of(HttpRequest request, Timeouts timeouts) {
-    String raw = request.getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElseThrow();
-    // The target of a request to a proxy begins with a scheme and an authority.
-    String target = raw.startsWith("/") ? raw : raw.replaceFirst("^.*?://[^/]*", "");
-    String[] parts = target.split("\\?", 2);
+    String[] parts = targetOf(request).split("\\?", 2);
     String path = parts[0].isEmpty() ? "/" : parts[0];
     Parameters parameters = new Parameters(parts.length < 2 ? "" : parts[1]);
     return new Call(request, Route.of(path), path, parameters, timeouts, Caller.UNRESTRICTED);
+  }
+
+  private static String targetOf(HttpRequest request) {
+    return request.getHeader(RawRequestURI.class).orElseThrow().uri();
+  }
+
+  /** Returns the path and the query as they were sent. */
+  public String target() {
+    return targetOf(request);
   }
 
   /** Returns a copy with an authenticated caller and a meter for the body. */
@@ -95,6 +103,11 @@ public record Call(
                 .filter(header -> header.name().equalsIgnoreCase(name))
                 .map(header -> header.value().strip())
                 .collect(Collectors.joining(", ")));
+  }
+
+  /** Returns the body's type in lower case, without parameters; an empty string if it has none. */
+  public String mediaType() {
+    return header("Content-Type").orElse("").split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
   }
 
   /** Whether the client accepts JSON by name, not only through a wildcard. */
@@ -155,6 +168,7 @@ public record Call(
     return name.flatMap(latin1 -> named(kind, latin1));
   }
 
+  /** Checks the name of the request's domain or table, and tells it to the access log. */
   public Optional<DomainName> named(String kind, String latin1) {
     if (latin1.length() > DomainName.MAX_BYTES) {
       parameters.refuse(
@@ -168,6 +182,7 @@ public record Call(
       parameters.refuse(
           ErrorCode.BAD_PARAMETER, "A name must not end with the byte 0, '#' and a number.");
     }
+    AccessRecord.of(request).ifPresent(it -> it.bucket = latin1.getBytes(ISO_8859_1));
     return name;
   }
 

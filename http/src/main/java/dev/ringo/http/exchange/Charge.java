@@ -21,7 +21,7 @@ public final class Charge {
   /** Ending a transfer that holds at most this many bytes would gain too little. */
   private static final long NEGLIGIBLE_BYTES = 8 * 1024;
 
-  /** Also the lock for this charge, since the budget closes a charge to reclaim it. */
+  /** Its pool is also the lock for this charge, since the budget closes a charge to reclaim it. */
   private final ByteBudget budget;
 
   private final long free;
@@ -47,7 +47,7 @@ public final class Charge {
 
   /** Changes the number of held bytes. Returns false if the budget is exhausted. */
   public boolean hold(long bytes) {
-    synchronized (budget) {
+    synchronized (budget.pool) {
       held = bytes;
       boolean fits = makeRoom();
       if (fits) {
@@ -59,7 +59,7 @@ public final class Charge {
 
   /** Adds to the held bytes, or subtracts from them. Returns false if the budget is exhausted. */
   public boolean add(long bytes) {
-    synchronized (budget) {
+    synchronized (budget.pool) {
       return hold(held + bytes);
     }
   }
@@ -69,7 +69,7 @@ public final class Charge {
    * end, which is only at twice the budget's limit, so that new requests are refused first.
    */
   public boolean overdraw(long bytes) {
-    synchronized (budget) {
+    synchronized (budget.pool) {
       held += bytes;
       boolean fits = makeRoom();
       settle();
@@ -93,7 +93,7 @@ public final class Charge {
 
   /** Releases all bytes. Later changes have no effect. */
   public void close() {
-    synchronized (budget) {
+    synchronized (budget.pool) {
       hold(0);
       isClosed = true;
     }
@@ -125,6 +125,10 @@ public final class Charge {
     /** Ends the stall, if any. Must also be called when the transfer ends. */
     public void end() {
       budget.removeStall(this);
+    }
+
+    ByteBudget budget() {
+      return budget;
     }
 
     void reclaim() {

@@ -9,9 +9,12 @@ import akka.stream.StreamTcpException;
 public final class ChargedReply<T> extends FlowStage<T, T> {
 
   private final Charge charge;
+  private final long bytes;
 
-  public ChargedReply(Charge charge) {
+  /** Creates a stage that adds bytes to the charge when it starts. */
+  public ChargedReply(Charge charge, long bytes) {
     this.charge = charge;
+    this.bytes = bytes;
   }
 
   @Override
@@ -22,6 +25,13 @@ public final class ChargedReply<T> extends FlowStage<T, T> {
   private final class Logic extends FlowLogic {
 
     private final Charge.Stall stall = charge.reclaimable(inStage(this::abort));
+
+    @Override
+    public void preStart() {
+      if (!charge.overdraw(bytes)) {
+        abort();
+      }
+    }
 
     @Override
     public void onPush() {
@@ -36,9 +46,7 @@ public final class ChargedReply<T> extends FlowStage<T, T> {
     }
 
     private void abort() {
-      failStage(
-          new StreamTcpException(
-              "the client stopped reading, and other requests need the reply's memory"));
+      failStage(new StreamTcpException("other requests need the reply's memory"));
     }
 
     @Override

@@ -100,7 +100,7 @@ public enum ErrorCode {
   HttpResponse reply(StatusCode replyStatus, String message, Map<String, ?> more) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("code", code());
-    body.put("message", message);
+    body.put("message", Excerpt.ofMessage(message));
     body.putAll(more);
     HttpResponse reply = Replies.json(replyStatus, body).addAttribute(AccessRecord.ERROR, code());
     return this == BUSY || this == TOO_MANY_CONNECTIONS ? reply.addHeader(RETRY_AFTER) : reply;

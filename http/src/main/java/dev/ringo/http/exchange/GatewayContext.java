@@ -3,6 +3,7 @@ package dev.ringo.http.exchange;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.stream.Materializer;
+import akka.stream.SharedKillSwitch;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
 import dev.ringo.maintenance.proof.Proofs;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * @param names the host names by which browsers may call the gateway
  * @param heartbeatInterval interval between heartbeats to waiting clients
  * @param stopping completes when the gateway stops, which terminates unbounded replies
+ * @param endOfStreams is shut down at the same time
  */
 public record GatewayContext(
     RingoClient client,
@@ -40,4 +42,30 @@ public record GatewayContext(
     BodyLimits bodies,
     Duration heartbeatInterval,
     Materializer materializer,
-    CompletableFuture<Done> stopping) {}
+    CompletableFuture<Done> stopping,
+    SharedKillSwitch endOfStreams) {
+
+  /** Returns a copy whose requests take their memory from other budgets. */
+  public GatewayContext with(Budgets others) {
+    return new GatewayContext(
+        client,
+        system,
+        view,
+        rpc,
+        clock,
+        catalog,
+        objects,
+        quotas,
+        coding,
+        proofs,
+        names,
+        others,
+        failedDownloads,
+        timeouts,
+        bodies,
+        heartbeatInterval,
+        materializer,
+        stopping,
+        endOfStreams);
+  }
+}

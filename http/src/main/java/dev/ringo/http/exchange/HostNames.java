@@ -1,7 +1,6 @@
 package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.Host;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,28 +22,35 @@ public record HostNames(Set<String> allowed, Supplier<List<String>> certified) {
 
   public static final HostNames ANY = new HostNames(Set.of("*"), List::of);
 
+  /** IP addresses, and names that are not in the public DNS. */
   private static final Pattern NEVER_PUBLIC =
-      Pattern.compile("[^.]*|.*\\.(localhost|internal|svc|cluster\\.local)");
+      Pattern.compile("[\\d.]++|\\[.*]|[^.]*+|.*\\.(localhost|internal|svc|cluster\\.local)");
+
+  /** Returns the value of a Host header in lower case, without a port or a trailing dot. */
+  public static String nameIn(String header) {
+    String host = header.toLowerCase(Locale.ROOT);
+    int colon = host.lastIndexOf(':');
+    String name = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    // A trailing dot bypasses the DNS search list, which saves queries in Kubernetes.
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
 
   /** Returns an error if the request's host name is not one of the gateway's. */
   public Optional<HttpResponse> refusal(Call call) {
     return call.request()
-        .getHeader(Host.class)
-        .map(Host::host)
-        .filter(host -> host.isNamedHost() && !isKnown(host.address()))
+        .getHeader("host")
+        .map(header -> nameIn(header.value()))
+        .filter(host -> !isKnown(host))
         .map(
             host ->
                 ErrorCode.WRONG_HOST.reply(
                     "This node is not known as "
-                        + host.address()
+                        + host
                         + ". Use its IP address, or add the name to ringo.http.allowed-hosts."));
   }
 
-  /** Whether a name, without a port, is one of the gateway's. */
-  public boolean isKnown(String address) {
-    // A trailing dot bypasses the DNS search list, which saves queries in Kubernetes.
-    String lower = address.toLowerCase(Locale.ROOT);
-    String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+  /** Whether a result of {@link #nameIn} is an address or one of the gateway's names. */
+  public boolean isKnown(String name) {
     return allowed.contains("*")
         || NEVER_PUBLIC.matcher(name).matches()
         || allowed.contains(name)

@@ -36,6 +36,10 @@ public record Refusal(ErrorCode code, String message) {
           "This node has reached the limit on watches set by ringo.http.watch-memory. Try"
               + " another node, or try again later.");
 
+  public Refusal {
+    message = Excerpt.ofMessage(message);
+  }
+
   public HttpResponse reply() {
     return code.reply(message).addAttribute(ATTRIBUTE, this);
   }

@@ -153,12 +153,12 @@ public final class Replies {
   }
 
   public static HttpResponse tooManyConnections(int limit) {
-    return notStored(
-        closing(
-            ErrorCode.TOO_MANY_CONNECTIONS.reply(
-                "This node has reached its limit of "
-                    + limit
-                    + " connections. Try another node, or try again later.")));
+    return notStored(ErrorCode.TOO_MANY_CONNECTIONS.reply(connectionLimit(limit)));
+  }
+
+  public static String connectionLimit(int limit) {
+    return "This node has reached its limit of %d connections. Try another node, or try again later."
+        .formatted(limit);
   }
 
   /** Closes the connection after a reply. */

@@ -185,6 +185,22 @@ public enum Route {
     };
   }
 
+  /** Whether requests need no token. */
+  public boolean isPublic() {
+    return switch (this) {
+      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether requests read or write values, rather than monitor or administer the cluster. */
+  public boolean isForData() {
+    return switch (this) {
+      case DOMAIN, VALUES, VERSIONS, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
+      default -> false;
+    };
+  }
+
   /** Whether replies show domains, tables or their contents. */
   public boolean showsData() {
     return switch (this) {

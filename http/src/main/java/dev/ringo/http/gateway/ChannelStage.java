@@ -34,15 +34,22 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
+  /** The memory of a piece in a queue, besides its bytes. A client can send them one by one. */
+  private static final int PIECE_OVERHEAD = 128;
+
   private final Channel channel;
+  private final Connections.Connection connection;
+  private final Turns turns;
 
   /**
    * Creates the stage for a new connection.
    *
    * @param channel has automatic reading off, so that no byte is lost before the stage runs
    */
-  ChannelStage(Channel channel) {
+  ChannelStage(Channel channel, Connections.Connection connection, Turns turns) {
     this.channel = channel;
+    this.connection = connection;
+    this.turns = turns;
   }
 
   /** Resets a connection, so that a partial reply does not look complete. */
@@ -50,7 +57,8 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
   static void reset(Channel channel) {
     if (channel.isOpen()) {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
-      channel.close();
+      // Bypasses TLS, which would wait for the client to read, and keep the buffers meanwhile.
+      channel.pipeline().firstContext().close();
     }
   }
 
@@ -98,7 +106,13 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
      */
     private synchronized void count(int bytes) {
       bufferedBytes += bytes;
+      connection.addBuffered(bytes);
       channel.config().setAutoRead(discards || bufferedBytes <= MAX_BUFFERED_BYTES);
+    }
+
+    private synchronized boolean keep(int bytes) {
+      count(discards ? 0 : bytes);
+      return !discards;
     }
 
     /**
@@ -120,7 +134,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
     private void pass(ByteString bytes) {
       push(out, bytes);
-      count(-bytes.size());
+      count(-bytes.size() - PIECE_OVERHEAD);
     }
 
     @Override
@@ -149,23 +163,35 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
         if (lost > MAX_BUFFERED_BYTES) {
           onTimer("closed");
         } else {
-          pull(in);
+          pullNext();
         }
         return;
       }
       ByteBuf buffer = channel.alloc().ioBuffer(bytes.size());
       bytes.getByteBuffers().forEach(buffer::writeBytes);
+      int size = buffer.capacity() + PIECE_OVERHEAD;
+      connection.addBuffered(size);
+      turns.onOutput();
       isWriting = true;
-      channel.writeAndFlush(buffer, channel.voidPromise());
+      channel
+          .writeAndFlush(buffer)
+          .addListener(
+              sent -> {
+                connection.addBuffered(-size);
+                if (!sent.isSuccess()) {
+                  reset(channel);
+                }
+              });
       isWriting = false;
       if (channel.isWritable()) {
-        pull(in);
+        pullNext();
       }
     }
 
     private void pullNext() {
       if (!isClosed(in) && !hasBeenPulled(in)) {
         pull(in);
+        turns.onWritten();
       }
     }
 
@@ -225,8 +251,9 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
-        count(copy.length);
-        received.invoke(ByteString.fromArrayUnsafe(copy));
+        if (keep(copy.length + PIECE_OVERHEAD)) {
+          received.invoke(ByteString.fromArrayUnsafe(copy));
+        }
       }
 
       @Override

@@ -1,25 +1,20 @@
 package dev.ringo.http.gateway;
 
-import akka.Done;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.stage.AsyncCallback;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.FlowStage;
 import dev.ringo.http.exchange.Replies;
-import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
-import java.time.Duration;
+import dev.ringo.http.log.ConnectionLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
- * The stage that passes the requests of a connection to the handler, one after the other. A
- * connection beyond the limit is closed after an error for its first request, or after a while
- * without a request. Only {@link Route#ALIVE} is still served, or else Kubernetes would restart a
- * node merely for having many clients.
+ * The stage that passes the requests of a connection to the handler. A request starts only when the
+ * socket has taken the previous reply, so that no reply waits where no budget sees it.
  *
  * <pre>
  *   idle --request--> busy --reply--> idle
@@ -31,18 +26,25 @@ import java.util.function.Function;
  */
 final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
-  private static final Duration REFUSED_TIMEOUT = Duration.ofSeconds(5);
+  /** The memory in bytes of the streams that read a body, and of the fields of a form. */
+  private static final int STREAMED_BODY_BYTES = 96 * 1024;
 
-  private final int limit;
   private final Connections connections;
-  private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+  private final Connections.Connection connection;
+  private final Turns turns;
+  private final ConnectionLog log;
+  private final PortHandler handler;
 
   ConnectionStage(
-      int limit,
       Connections connections,
-      Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-    this.limit = limit;
+      Connections.Connection connection,
+      Turns turns,
+      ConnectionLog log,
+      PortHandler handler) {
     this.connections = connections;
+    this.connection = connection;
+    this.turns = turns;
+    this.log = log;
     this.handler = handler;
   }
 
@@ -51,99 +53,122 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     return new Logic();
   }
 
-  private final class Logic extends FlowLogic implements Connections.Drainable {
+  private final class Logic extends FlowLogic implements PortHandler.Client {
 
     private final AsyncCallback<HttpResponse> replied = createAsyncCallback(this::onReply);
-    private final AsyncCallback<StreamedReply> streamed = createAsyncCallback(this::onStreamed);
-    private final AsyncCallback<Done> ended = createAsyncCallback(done -> onDrain());
-    private boolean refused;
-    private boolean busy;
-    private boolean last;
-    private StreamedReply streaming;
+    private final Runnable streamed = inStage(this::onStreamed);
+    private final Runnable written = inStage(this::startNext);
+
+    /** Null unless a request waits for the previous reply. */
+    private HttpRequest waiting;
+
+    /** Null unless a request is being handled. */
+    private CompletionStage<HttpResponse> busy;
+
+    private boolean streaming;
+    private volatile boolean last;
 
     @Override
     public void preStart() {
-      refused = connections.add(this) > limit;
-      if (refused) {
-        scheduleOnce("refused", REFUSED_TIMEOUT);
-      }
+      connection.onDrain(inStage(this::finishIfEnded));
     }
 
     @Override
     public void postStop() {
-      connections.remove(this);
+      if (busy == null) {
+        connection.endRequest();
+      } else {
+        busy.thenRun(connection::endRequest);
+      }
     }
 
     @Override
-    public void onTimer(Object key) {
-      completeStage();
+    public boolean admit(String token) {
+      return connection.admit(token);
     }
 
     @Override
-    public void drain() {
-      ended.invoke(Done.getInstance());
-    }
-
-    private void onDrain() {
+    public void closeAfterReply() {
       last = true;
-      // A busy connection ends after its reply, which gets the header "Connection: close".
-      if (!busy && streaming == null) {
-        completeStage();
-      }
     }
 
-    private void onStreamed(StreamedReply stream) {
-      if (stream == streaming) {
-        streaming = null;
-        if (last) {
-          completeStage();
-        }
-      }
+    @Override
+    public void onPull() {
+      tryPull(in);
     }
 
     @Override
     public void onPush() {
-      HttpRequest request = grab(in);
-      streaming = null;
-      if (refused) {
-        boolean isProbe = request.getUri().path().equals(Route.ALIVE.path());
-        HttpResponse only =
-            isProbe ? Replies.closing(Replies.ALIVE) : Replies.tooManyConnections(limit);
-        AccessRecord.of(request).ifPresent(it -> it.reply.complete(only));
-        push(out, only);
+      waiting = grab(in);
+      startNext();
+    }
+
+    private void startNext() {
+      if (waiting == null || last || streaming || turns.awaitsClient(written)) {
         return;
       }
-      CompletionStage<HttpResponse> reply = handler.apply(request);
+      RawHead head = turns.takeHead();
+      HttpRequest request = log.onRequest(waiting);
+      waiting = null;
+      int bodyBytes = request.entity().isStrict() ? (int) head.length() : STREAMED_BODY_BYTES;
+      boolean isOpen = connection.beginRequest(head.memory() + bodyBytes);
+      CompletionStage<HttpResponse> reply;
+      if (isOpen && turns.fault().isEmpty()) {
+        reply = handler.handle(head, request, this);
+      } else {
+        last = true;
+        reply = CompletableFuture.completedFuture(refusal());
+      }
       AccessRecord.of(request).ifPresent(it -> reply.thenAccept(it.reply::complete));
       CompletableFuture<HttpResponse> now = reply.toCompletableFuture();
       if (now.isDone()) {
-        send(now.join());
+        onReply(now.join());
       } else {
-        busy = true;
+        busy = reply;
         reply.whenComplete((response, never) -> replied.invoke(response));
       }
     }
 
+    private HttpResponse refusal() {
+      return turns
+          .fault()
+          .map(fault -> Replies.notStored(fault.reply()))
+          .orElseGet(() -> Replies.tooManyConnections(connections.limits().admitted()));
+    }
+
     private void onReply(HttpResponse response) {
-      busy = false;
-      send(last || connections.areDraining() ? Replies.closing(response) : response);
-      if (isClosed(in)) {
-        completeStage();
+      busy = null;
+      if (connections.areDraining()) {
+        last = true;
+      }
+      turns.onOutput();
+      push(out, Replies.sandboxed(last ? Replies.closing(response) : response));
+      Optional<StreamedReply> stream = response.getAttribute(StreamedReply.ATTRIBUTE);
+      streaming = stream.isPresent();
+      if (streaming) {
+        stream.get().ended().thenRun(streamed);
+      } else {
+        connection.endRequest();
+        finishIfEnded();
       }
     }
 
-    private void send(HttpResponse response) {
-      push(out, Replies.sandboxed(response));
-      Optional<StreamedReply> values = response.getAttribute(StreamedReply.ATTRIBUTE);
-      if (values.isPresent() && !last) {
-        streaming = values.get();
-        streaming.ended().whenComplete((done, never) -> streamed.invoke(values.get()));
-      }
+    private void onStreamed() {
+      streaming = false;
+      connection.endRequest();
+      startNext();
+      finishIfEnded();
     }
 
     @Override
     public void onUpstreamFinish() {
-      if (!busy) {
+      finishIfEnded();
+    }
+
+    /** After a reply with "Connection: close", Akka HTTP ends the connection itself. */
+    private void finishIfEnded() {
+      boolean isIdle = busy == null && !streaming && waiting == null;
+      if (isIdle && (isClosed(in) || (connections.areDraining() && !last))) {
         completeStage();
       }
     }

@@ -1,31 +1,159 @@
 package dev.ringo.http.gateway;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The open connections. Akka HTTP may truncate the last reply when it closes connections (akka-http
- * issue 4060). This class closes idle ones immediately, and the others after their reply.
- * Thread-safe.
+ * Limits the number of connections of all ports and the memory of their buffers, and chooses which
+ * connections to shed (decision 65). A connection belongs to the share of the token that it last
+ * used, and is <i>pending</i> before. Addresses play no part, because clients share those of
+ * proxies. Thread-safe.
  */
 final class Connections {
 
-  interface Drainable {
-    void drain();
+  /** The share of readers of public buckets. No token can have this name. */
+  static final String PUBLIC = "(public)";
+
+  /** Buffers up to this size are part of a connection's fixed size, and need no lock. */
+  static final int FREE_BYTES = 6 * 1024;
+
+  /** Connections that may be accepted while those that were shed for them are still closing. */
+  private static final int MAX_CLOSING = 32;
+
+  /** Pending connections lose their buffers first if they have more than this part of the limit. */
+  private static final int PENDING_BYTES_DIVISOR = 8;
+
+  /**
+   * The limits of a gateway.
+   *
+   * @param admitted number of connections that have authenticated
+   * @param bufferBytes for the buffers of all connections, in the heap and outside it
+   */
+  record Limits(int admitted, long bufferBytes) {
+    static final int MAX_SPARE = 1024;
+
+    /** Returns the number of all connections, so that new ones always have room to authenticate. */
+    int total() {
+      return admitted + Math.max(16, Math.min(MAX_SPARE, admitted));
+    }
   }
 
-  private final AtomicInteger count = new AtomicInteger();
-  private final Set<Drainable> open = ConcurrentHashMap.newKeySet();
+  private static final class Share {
+    /** Oldest first. */
+    final Set<Connection> open = new LinkedHashSet<>();
+
+    /** The open ones with charged buffers, by the time since these last shrank. */
+    final Set<Connection> buffering = new LinkedHashSet<>();
+
+    /** Includes closed connections whose requests are still running. So does {@link #bytes}. */
+    int size;
+
+    long bytes;
+  }
+
+  final LongAdder shed = new LongAdder();
+
+  private final Limits limits;
+  private final Share pending = new Share();
+  private final Map<String, Share> byToken = new HashMap<>();
+  private final List<Consumer<Boolean>> ports = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private volatile boolean draining;
+  private int count;
+  private long bytes;
 
-  int count() {
-    return count.get();
+  Connections(Limits limits) {
+    this.limits = limits;
+  }
+
+  Limits limits() {
+    return limits;
+  }
+
+  synchronized int count() {
+    return count;
+  }
+
+  synchronized long bufferedBytes() {
+    return bytes;
+  }
+
+  /** Registers a callback that pauses a port's accepting with false, and resumes it with true. */
+  void addPort(Consumer<Boolean> accepts) {
+    ports.add(accepts);
+  }
+
+  /**
+   * Adds an accepted connection. At the limit, it replaces the oldest pending one.
+   *
+   * @param reset closes the socket. Runs on any thread, and must not block
+   */
+  synchronized Connection add(Runnable reset) {
+    Connection connection = new Connection(reset);
+    connection.join(pending);
+    if (++count > limits.total()) {
+      pending.open.iterator().next().shed();
+    }
+    if (count >= limits.total() + MAX_CLOSING) {
+      ports.forEach(accepts -> accepts.accept(false));
+    }
+    return connection;
+  }
+
+  /** Sheds a connection of public readers, or else of a token that has more than this one. */
+  private boolean makeRoomFor(String token) {
+    if (token.equals(PUBLIC)) {
+      return false;
+    }
+    int own = byToken.containsKey(token) ? byToken.get(token).size : 0;
+    Optional<Share> loser =
+        Optional.ofNullable(byToken.get(PUBLIC))
+            .or(
+                () ->
+                    byToken.values().stream()
+                        .max(Comparator.comparingInt(share -> share.size))
+                        .filter(largest -> largest.size > own + 1));
+    loser
+        .flatMap(
+            share ->
+                share.open.stream()
+                    .min(
+                        Comparator.comparing((Connection it) -> it.requestBytes > 0)
+                            .thenComparingLong(it -> it.lastUsedNanos)))
+        .ifPresent(Connection::shed);
+    return loser.isPresent();
+  }
+
+  /** Only the largest share loses, even if its memory is held by requests that cannot be ended. */
+  private void shedBuffers() {
+    while (bytes > limits.bufferBytes()) {
+      Share loser =
+          pending.bytes > limits.bufferBytes() / PENDING_BYTES_DIVISOR
+              ? pending
+              : shares().max(Comparator.comparingLong(share -> share.bytes)).orElseThrow();
+      if (loser.buffering.isEmpty()) {
+        return;
+      }
+      loser.buffering.iterator().next().shed();
+    }
+  }
+
+  private Stream<Share> shares() {
+    return Stream.concat(Stream.of(pending), byToken.values().stream());
   }
 
   /** Whether all connections close after their next reply. */
@@ -33,32 +161,172 @@ final class Connections {
     return draining;
   }
 
-  /** Adds a connection, and returns the number of open ones. */
-  int add(Drainable connection) {
-    open.add(connection);
-    if (draining) {
-      connection.drain();
-    }
-    return count.incrementAndGet();
-  }
-
-  void remove(Drainable connection) {
-    count.decrementAndGet();
-    open.remove(connection);
-    completeIfDrained();
-  }
-
-  /** Closes all current and future connections. Returns whether all closed before the deadline. */
-  CompletionStage<Boolean> drain(Duration deadline) {
+  /**
+   * Closes idle connections at once, and the others after their reply, which Akka HTTP might
+   * truncate (akka-http issue 4060). Returns whether all closed before the deadline.
+   */
+  synchronized CompletionStage<Boolean> drain(Duration deadline) {
     draining = true;
-    open.forEach(Drainable::drain);
+    shares().flatMap(share -> share.open.stream()).toList().forEach(it -> it.onDrain.run());
     completeIfDrained();
     return drained.copy().completeOnTimeout(false, deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void completeIfDrained() {
-    if (draining && open.isEmpty()) {
-      drained.complete(true);
+    if (draining && shares().allMatch(share -> share.open.isEmpty())) {
+      drained.completeAsync(() -> true);
+    }
+  }
+
+  /** One connection. It counts until its socket is closed and its last request has ended. */
+  final class Connection {
+
+    private final Runnable reset;
+    private final AtomicLong buffers = new AtomicLong();
+    private volatile Runnable onDrain = () -> {};
+    private volatile long requestBytes;
+    private volatile long lastUsedNanos;
+    private volatile long charged;
+    private volatile boolean isOpen = true;
+    private volatile String token;
+
+    private boolean hasClosed;
+
+    /** Null once the connection no longer counts. */
+    private Share share;
+
+    private Connection(Runnable reset) {
+      this.reset = reset;
+    }
+
+    /** Moves the connection to the share of its request's token. False if there is no room. */
+    boolean admit(String name) {
+      if (name.equals(token)) {
+        return true;
+      }
+      synchronized (Connections.this) {
+        if (share == pending && count - pending.size >= limits.admitted() && !makeRoomFor(name)) {
+          return false;
+        }
+        leave();
+        token = name;
+        join(byToken.computeIfAbsent(name, any -> new Share()));
+        return true;
+      }
+    }
+
+    private void join(Share next) {
+      share = next;
+      share.size++;
+      share.bytes += charged;
+      if (isOpen) {
+        share.open.add(this);
+        if (charged > 0) {
+          share.buffering.add(this);
+        }
+      }
+    }
+
+    private void leave() {
+      share.open.remove(this);
+      share.buffering.remove(this);
+      share.bytes -= charged;
+      if (--share.size == 0 && share != pending) {
+        byToken.remove(token);
+      }
+      share = null;
+    }
+
+    /** Adds bytes that are freed when the socket is closed, or subtracts them. */
+    void addBuffered(long change) {
+      if (buffers.addAndGet(change) + requestBytes > FREE_BYTES || charged > 0) {
+        recharge();
+      }
+    }
+
+    /**
+     * Charges for a request, whose memory outlasts the socket. Returns false if the connection is
+     * closed, so that the request must not start. {@link #endRequest} must follow either way.
+     */
+    boolean beginRequest(long size) {
+      lastUsedNanos = System.nanoTime();
+      requestBytes = size;
+      addBuffered(0);
+      return isOpen;
+    }
+
+    void endRequest() {
+      requestBytes = 0;
+      if (isOpen) {
+        addBuffered(0);
+      } else {
+        onClosed();
+      }
+    }
+
+    private void recharge() {
+      synchronized (Connections.this) {
+        if (share != null && settle() > 0) {
+          shedBuffers();
+        }
+      }
+    }
+
+    /** Updates the charge, and returns by how much it has grown. */
+    private long settle() {
+      long change = Math.max(0, (isOpen ? buffers.get() : 0) + requestBytes - FREE_BYTES) - charged;
+      charged = charged + change;
+      share.bytes += change;
+      bytes += change;
+      if (change < 0 || !isOpen) {
+        share.buffering.remove(this);
+      }
+      if (charged > 0 && isOpen) {
+        share.buffering.add(this);
+      }
+      return change;
+    }
+
+    private void shed() {
+      shed.increment();
+      isOpen = false;
+      share.open.remove(this);
+      settle();
+      reset.run();
+    }
+
+    /** Must be called when the socket has been closed. */
+    void close() {
+      synchronized (Connections.this) {
+        hasClosed = true;
+        isOpen = false;
+        onClosed();
+      }
+    }
+
+    private void onClosed() {
+      synchronized (Connections.this) {
+        if (share == null) {
+          return;
+        }
+        share.open.remove(this);
+        settle();
+        if (hasClosed && requestBytes == 0) {
+          leave();
+          if (count-- == limits.total() + MAX_CLOSING) {
+            ports.forEach(accepts -> accepts.accept(true));
+          }
+        }
+        completeIfDrained();
+      }
+    }
+
+    /** Sets what ends the connection when the gateway stops. Runs it if that has begun. */
+    void onDrain(Runnable action) {
+      onDrain = action;
+      if (draining) {
+        action.run();
+      }
     }
   }
 }

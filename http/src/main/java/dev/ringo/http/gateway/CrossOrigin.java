@@ -21,6 +21,8 @@ record CrossOrigin(CorsRule rule, String origin, String method, List<String> hea
 
   private static final Pattern LOOPBACK =
       Pattern.compile("https?://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
+  private static final int MAX_HEADERS = 128;
+  private static final int MAX_ORIGIN_CHARS = 512;
   private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
 
   /**
@@ -33,10 +35,14 @@ record CrossOrigin(CorsRule rule, String origin, String method, List<String> hea
     String method = head.header("access-control-request-method").orElse(head.method());
     String announced = isPreflight ? head.header("access-control-request-headers").orElse("") : "";
     List<String> headers =
-        Stream.of(announced.split(",")).map(String::strip).filter(name -> !name.isEmpty()).toList();
+        Stream.of(announced.split(",", MAX_HEADERS + 1))
+            .map(String::strip)
+            .filter(name -> !name.isEmpty())
+            .toList();
     boolean allowsAny = rules.isEmpty() && (areTokensOn || LOOPBACK.matcher(origin).matches());
     return (allowsAny ? List.of(CorsRule.ANY) : rules)
         .stream()
+            .filter(any -> headers.size() <= MAX_HEADERS && origin.length() <= MAX_ORIGIN_CHARS)
             .filter(rule -> rule.allows(origin, method, headers))
             .findFirst()
             .filter(any -> PRINTABLE.matcher(origin + announced).matches())

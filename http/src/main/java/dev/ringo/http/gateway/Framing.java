@@ -2,7 +2,10 @@ package dev.ringo.http.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayOutputStream;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import dev.ringo.http.exchange.ErrorCode;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -23,9 +26,7 @@ import java.util.regex.Pattern;
  */
 final class Framing {
 
-  /**
-   * The reasons to reject a request. Names must be shorter than Akka HTTP's maximum method length.
-   */
+  /** The reasons to reject a request. */
   enum Fault {
     LINE_END(400, "Request lines must end with CR LF."),
     REQUEST_LINE(
@@ -34,9 +35,10 @@ final class Framing {
             + " spaces. If this is HTTPS or HTTP/2: this port speaks plain HTTP/1.1."),
     HEADER(
         400,
-        "A header must be one line with a name, a colon and a UTF-8 value without control"
-            + " characters."),
-    HOST(400, "A request must have exactly one Host header."),
+        "A header must be one line with a name, a colon and a value without control characters."),
+    HOST(400, "A request must have exactly one Host header, with a name or address and a port."),
+    TARGET(400, "The request target must be in ASCII. Percent-encode other bytes and '#'."),
+    BODY(400, "A HEAD request must not have a body."),
     LENGTH(400, "Content-Length must be a single integer."),
     ENCODING(
         400,
@@ -44,14 +46,18 @@ final class Framing {
             + " without Content-Length."),
     CHUNK(400, "A chunk must begin with its size in hex digits and CR LF, and end with CR LF."),
     TOO_LONG(431, "The request line and headers must not exceed " + MAX_HEAD_BYTES + " bytes."),
-    BUSY(503, "This node has no memory left for large request headers. Try again.");
+    TOO_SLOW(408, "The request's headers did not arrive within ringo.http.head-timeout.");
 
-    final int status;
-    final String message;
+    private final int status;
+    private final String message;
 
     Fault(int status, String message) {
       this.status = status;
       this.message = message;
+    }
+
+    HttpResponse reply() {
+      return ErrorCode.UNREADABLE.reply(StatusCodes.get(status), message);
     }
   }
 
@@ -63,24 +69,25 @@ final class Framing {
     TRAILERS
   }
 
-  /** An observer of the valid parts of requests, as ranges of the bytes being read. */
+  /** An observer of the valid parts of requests. */
   interface Listener {
-    Listener NONE = new Listener() {};
+    void onHead(RawHead head);
 
-    /** Gets a head, whose start is negative if it is in earlier bytes. */
-    default void onHead(int from, int to) {}
+    /** Gets at least one byte of a body, as a range of the bytes being read. */
+    void onData(int from, int to, boolean isChunked);
 
-    /** Gets at least one byte of a body. */
-    default void onData(int from, int to, boolean isChunked) {}
-
-    default void onChunkedBodyEnd() {}
+    void onChunkedBodyEnd();
   }
 
   private static final int MAX_HEAD_BYTES = 128 * 1024;
+  private static final int USUAL_HEAD_BYTES = 1024;
 
   private static final Set<String> VERSIONS = Set.of(" HTTP/1.0", " HTTP/1.1");
   private static final Pattern LENGTH = Pattern.compile("[ \t]*(\\d{1,18})[ \t]*");
   private static final Pattern CHUNKED = Pattern.compile("(?i)[ \t]*chunked[ \t]*");
+  private static final Pattern CLOSE = Pattern.compile("(?i)(^|[ \t,])close([ \t,]|$)");
+  private static final Pattern KEEP_ALIVE = Pattern.compile("(?i)(^|[ \t,])keep-alive([ \t,]|$)");
+  private static final byte[] NO_TEXT = {};
   private static final int VERSION_LENGTH = " HTTP/1.1".length();
   private static final int MAX_SIZE_DIGITS = 15;
   private static final int MAX_EXTENSION_BYTES = 256;
@@ -100,18 +107,19 @@ final class Framing {
   /** Remaining bytes of the current body or chunk. */
   private long data;
 
-  /** The received part of an incomplete line. */
-  private final ByteArrayOutputStream partialLine = new ByteArrayOutputStream(0);
+  /** The received part of a head, or of a line in a body. A large array is not kept. */
+  private byte[] text = NO_TEXT;
 
-  private int unchecked;
+  private int textLength;
+  private int lineStart;
   private int trailerLines;
-
-  /** Bytes of the complete lines of the last head. */
-  private int head;
 
   private boolean isVersion10;
   private boolean hasHost;
   private boolean isChunked;
+  private boolean asksToClose;
+  private boolean asksToKeepAlive;
+  private boolean expectsContinue;
   private long length = -1;
   private Fault fault;
 
@@ -120,105 +128,92 @@ final class Framing {
     return Optional.ofNullable(fault);
   }
 
-  /** Whether the fault is in a body, after a head that was accepted. */
+  /** Whether the next byte, or the fault, is in the body of a request whose head was accepted. */
   boolean isInBody() {
     return data > 0 || (next != Line.REQUEST_LINE && next != Line.HEADERS);
   }
 
-  /** Returns the size of the current head, which stays in memory until its request has arrived. */
-  int headBytes() {
-    boolean isBetween = next == Line.REQUEST_LINE && data == 0;
-    return partialLine.size() + (isBetween ? 0 : head);
+  /** Returns the number of received bytes of an incomplete head or line. */
+  int incompleteBytes() {
+    return textLength;
   }
 
-  /**
-   * Reads bytes, and returns how many of them may go to the parser: those up to the end of the last
-   * complete head, or of the last complete line or piece of data in a body.
-   */
-  int read(byte[] bytes) {
-    return read(bytes, Listener.NONE);
-  }
-
-  int read(byte[] bytes, Listener listener) {
-    int passed = 0;
-    int offset = 0;
+  /** Reads up to the end of a request, a fault or the bytes, and returns the index after it. */
+  int read(byte[] bytes, int from, Listener listener) {
+    int offset = from;
     while (offset < bytes.length && fault == null) {
       if (data > 0) {
         int part = (int) Math.min(data, bytes.length - offset);
         listener.onData(offset, offset + part, next == Line.CHUNK_END);
         data -= part;
         offset += part;
-        passed = offset;
       } else {
-        Line before = next;
-        offset = readLine(bytes, offset);
-        if (fault == null && partialLine.size() == 0 && next != Line.HEADERS) {
-          passed = offset;
-          if (before == Line.HEADERS) {
-            listener.onHead(offset - head, offset);
-          } else if (before == Line.TRAILERS && next == Line.REQUEST_LINE) {
-            listener.onChunkedBodyEnd();
-          }
-        }
+        offset = readLine(bytes, offset, listener);
+      }
+      if (textLength == 0 && !isInBody()) {
+        break;
       }
     }
-    unchecked = bytes.length - passed + (passed == 0 ? unchecked : 0);
-    if (fault == null && unchecked > MAX_HEAD_BYTES) {
-      fault = Fault.TOO_LONG;
-    }
-    return passed;
+    return offset;
   }
 
   /** Reads up to the end of a line or of the bytes, and returns the index after it. */
-  private int readLine(byte[] bytes, int from) {
+  private int readLine(byte[] bytes, int from, Listener listener) {
     // Another protocol may send no line end.
-    if (next == Line.REQUEST_LINE && partialLine.size() == 0 && !isToken(bytes[from])) {
+    if (next == Line.REQUEST_LINE && textLength == 0 && !isToken(bytes[from])) {
       fault = Fault.REQUEST_LINE;
       return from;
     }
     int end = from;
-    while (end < bytes.length && bytes[end] != '\n') {
+    while (end < bytes.length - 1 && bytes[end] != '\n') {
       end++;
     }
-    if (end == bytes.length) {
-      partialLine.write(bytes, from, end - from);
-      return end;
+    int size = textLength + end + 1 - from;
+    if (size > MAX_HEAD_BYTES) {
+      fault = Fault.TOO_LONG;
+      return from;
+    } else if (size > text.length) {
+      text = Arrays.copyOf(text, Math.max(size, Math.max(USUAL_HEAD_BYTES, 2 * textLength)));
     }
-    if (partialLine.size() == 0) {
-      check(bytes, from, end);
-    } else {
-      partialLine.write(bytes, from, end - from);
-      byte[] line = partialLine.toByteArray();
-      partialLine.reset();
-      check(line, 0, line.length);
+    System.arraycopy(bytes, from, text, textLength, size - textLength);
+    textLength = size;
+    if (bytes[end] == '\n') {
+      endLine(listener);
     }
     return end + 1;
   }
 
-  private void check(byte[] bytes, int from, int lineFeed) {
-    int end = lineFeed - 1;
-    if (end < from || bytes[end] != '\r') {
+  private void endLine(Listener listener) {
+    int end = textLength - 2;
+    Line line = next;
+    if (end < lineStart || text[end] != '\r') {
       fault = Fault.LINE_END;
-      return;
+    } else if (line == Line.HEADERS && end == lineStart) {
+      endHead(listener);
+    } else {
+      switch (line) {
+        case REQUEST_LINE -> checkRequestLine(text, 0, end);
+        case HEADERS -> checkHeader(text, lineStart, end);
+        case CHUNK_SIZE -> checkChunkSize(text, 0, end);
+        case CHUNK_END -> require(end == 0, Fault.CHUNK, Line.CHUNK_SIZE);
+        case TRAILERS -> checkTrailer(text, end, listener);
+      }
     }
-    if (next == Line.REQUEST_LINE || next == Line.HEADERS) {
-      head = (next == Line.REQUEST_LINE ? 0 : head) + lineFeed + 1 - from;
+    if (fault == null && next != Line.HEADERS) {
+      textLength = 0;
+      text = text.length > USUAL_HEAD_BYTES ? NO_TEXT : text;
     }
-    switch (next) {
-      case REQUEST_LINE -> checkRequestLine(bytes, from, end);
-      case HEADERS -> checkHeader(bytes, from, end);
-      case CHUNK_SIZE -> checkChunkSize(bytes, from, end);
-      case CHUNK_END -> require(from == end, Fault.CHUNK, Line.CHUNK_SIZE);
-      case TRAILERS -> checkTrailer(bytes, from, end);
-    }
+    lineStart = textLength;
   }
 
-  private void checkTrailer(byte[] bytes, int from, int end) {
-    trailerLines = from == end ? 0 : trailerLines + 1;
-    if (trailerLines > MAX_TRAILER_LINES) {
+  private void checkTrailer(byte[] bytes, int end, Listener listener) {
+    if (end == 0) {
+      endRequest();
+      listener.onChunkedBodyEnd();
+    } else if (++trailerLines > MAX_TRAILER_LINES) {
       fault = Fault.TOO_LONG;
     } else {
-      checkHeader(bytes, from, end);
+      checkHeader(bytes, 0, end);
     }
   }
 
@@ -244,16 +239,12 @@ final class Framing {
   }
 
   private void checkHeader(byte[] bytes, int from, int end) {
-    if (from == end) {
-      endHeaders();
-      return;
-    }
     int colon = endOfToken(bytes, from, end);
     boolean isValid = colon > from && colon < end && bytes[colon] == ':';
     for (int i = colon + 1; i < end && isValid; i++) {
       isValid = isText(bytes[i]);
     }
-    if (!isValid || hidesLineEnd(bytes, from, end)) {
+    if (!isValid) {
       fault = Fault.HEADER;
     } else if (isNamed("host", bytes, from, colon)) {
       fault = hasHost ? Fault.HOST : null;
@@ -271,26 +262,44 @@ final class Framing {
       boolean isAllowed = !isChunked && length < 0 && !isVersion10;
       isChunked = isAllowed && CHUNKED.matcher(text(bytes, colon + 1, end)).matches();
       fault = isChunked ? null : Fault.ENCODING;
+    } else if (isNamed("connection", bytes, from, colon)) {
+      String options = text(bytes, colon + 1, end);
+      asksToClose |= CLOSE.matcher(options).find();
+      asksToKeepAlive |= isVersion10 && KEEP_ALIVE.matcher(options).find();
+    } else if (isNamed("expect", bytes, from, colon)) {
+      expectsContinue |= text(bytes, colon + 1, end).trim().equalsIgnoreCase("100-continue");
     }
   }
 
-  /**
-   * Whether a line ends with the first bytes of a longer UTF-8 character, as Latin-1 text may. Akka
-   * HTTP takes CR LF for the rest of the character, and reads the next line as part of this line.
-   */
-  private static boolean hidesLineEnd(byte[] bytes, int from, int end) {
-    return (bytes[end - 1] & 0xff) >= 0xe0 || (end - from > 1 && (bytes[end - 2] & 0xff) >= 0xf0);
+  private void endHead(Listener listener) {
+    RawHead head =
+        new RawHead(
+            text(text, 0, textLength),
+            isVersion10,
+            isChunked ? RawHead.CHUNKED : Math.max(length, 0),
+            asksToClose || (isVersion10 && !asksToKeepAlive),
+            expectsContinue);
+    if (head.isHead() && head.length() != 0) {
+      fault = Fault.BODY;
+      return;
+    } else if (isChunked) {
+      next = Line.CHUNK_SIZE;
+    } else {
+      data = head.length();
+      endRequest();
+    }
+    listener.onHead(head);
   }
 
-  private void endHeaders() {
-    boolean hasChunks = isChunked && next == Line.HEADERS;
-    if (!hasChunks) {
-      data = Math.max(length, 0);
-      length = -1;
-      isChunked = false;
-      hasHost = false;
-    }
-    next = hasChunks ? Line.CHUNK_SIZE : Line.REQUEST_LINE;
+  private void endRequest() {
+    next = Line.REQUEST_LINE;
+    length = -1;
+    trailerLines = 0;
+    isChunked = false;
+    hasHost = false;
+    asksToClose = false;
+    asksToKeepAlive = false;
+    expectsContinue = false;
   }
 
   private void checkChunkSize(byte[] bytes, int from, int end) {

@@ -3,38 +3,38 @@ package dev.ringo.http.gateway;
 import akka.stream.TLSProtocol.SessionBytes;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.util.ByteString;
-import akka.util.ByteStringBuilder;
-import dev.ringo.http.exchange.ByteBudget;
-import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.FlowStage;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 
 /**
- * The stage that passes complete heads and parts of bodies to Akka HTTP's parser. After a fault in
- * a body, the parser sees a truncated body. Instead of a faulty head, it gets a request with the
- * fault's name as its method, which {@link UnreadableRequest} answers in request order.
+ * The stage that passes substitutes for heads, and parts of bodies, to Akka HTTP's parser. It
+ * passes one request at a time, as the parser would turn all pipelined ones into objects at once.
+ * After a fault in a body, the parser sees a truncated body. Instead of a faulty head, it gets
+ * {@link RawHead#UNREADABLE}, which is answered in request order.
  */
 final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
 
-  /** Request head size in bytes that is not charged to the budget. */
-  private static final int SHORT_HEAD = 4096;
+  private static final byte[] NO_BYTES = {};
+  private static final ByteString LINE_END = ByteString.fromString("\r\n");
+  private static final ByteString LAST_CHUNK = ByteString.fromString("0\r\n\r\n");
 
-  /** Number of small arrays after which they are compacted, as each has a memory overhead. */
-  private static final int MAX_PIECES = 16;
-
-  private final ByteBudget heads;
-  private final Optional<RawHeads> rawHeads;
+  private final Connections.Connection connection;
+  private final Turns turns;
+  private final PortHandler port;
+  private final Duration headTimeout;
 
   /**
    * Creates the stage for one connection.
    *
-   * @param heads the shared budget for large request heads, which unauthenticated clients can send
-   * @param rawHeads takes the heads if the parser must not see them
+   * @param headTimeout from the first byte of a head to its last
    */
-  FramingStage(ByteBudget heads, Optional<RawHeads> rawHeads) {
-    this.rawHeads = rawHeads;
-    this.heads = heads;
+  FramingStage(
+      Connections.Connection connection, Turns turns, PortHandler port, Duration headTimeout) {
+    this.connection = connection;
+    this.turns = turns;
+    this.port = port;
+    this.headTimeout = headTimeout;
   }
 
   @Override
@@ -42,121 +42,136 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
     return new Logic();
   }
 
-  /**
-   * Builds the parser's input from one network read. Each piece of a chunked body becomes a chunk:
-   * Akka HTTP buffers whole chunks, which hides their progress, and limits them to 1 MiB.
-   */
-  private final class Rewriter implements Framing.Listener {
+  private final class Logic extends FlowLogic implements Framing.Listener {
 
-    private final ByteStringBuilder output = new ByteStringBuilder();
-    private final ByteString bytes;
+    private final Framing framing = new Framing();
 
-    /** How many of the bytes {@link Framing} has read before. */
-    private final int origin;
+    /** The last bytes from the network. They stay until the parser asks for more. */
+    private byte[] input = NO_BYTES;
 
-    Rewriter(ByteString bytes, int origin) {
-      this.bytes = bytes;
-      this.origin = origin;
+    private int offset;
+    private ByteString output = ByteString.emptyByteString();
+
+    /**
+     * The data of all chunks in the input, which become one. So a chunk's progress shows before it
+     * is complete, and tiny chunks cost little. Null if there is none.
+     */
+    private ByteArrayOutputStream chunks;
+
+    private long charged;
+    private boolean isTiming;
+    private boolean isLastRequest;
+    private boolean discards;
+
+    @Override
+    public void onPush() {
+      input = grab(in).toArrayUnsafe();
+      offset = 0;
+      read();
     }
 
     @Override
-    public void onHead(int from, int to) {
-      ByteString head = bytes.slice(origin + from, origin + to);
-      output.append(rawHeads.map(raw -> raw.replace(head)).orElse(head));
+    public void onPull() {
+      if (!hasBeenPulled(in)) {
+        read();
+      }
+    }
+
+    @Override
+    public void onUpstreamFinish() {
+      if (offset == input.length || discards) {
+        completeStage();
+      }
+    }
+
+    private void read() {
+      while (!discards && offset < input.length && output.isEmpty()) {
+        offset = framing.read(input, offset, this);
+        endChunk();
+        framing.fault().ifPresent(this::refuse);
+        discards |= isLastRequest && !framing.isInBody();
+      }
+      boolean needsMore = output.isEmpty();
+      if (needsMore || discards) {
+        input = NO_BYTES;
+        offset = 0;
+      }
+      // The array of an incomplete head grows by doubling.
+      long held = input.length + 2L * framing.incompleteBytes();
+      connection.addBuffered(held - charged);
+      charged = held;
+      setTimer(!discards && framing.incompleteBytes() > 0 && !framing.isInBody());
+      if (!needsMore) {
+        push(out, new SessionBytes(null, output));
+        output = ByteString.emptyByteString();
+      }
+      if (isClosed(in) && offset == input.length) {
+        completeStage();
+      } else if (framing.fault().isPresent() && framing.isInBody()) {
+        complete(out);
+      }
+      // Closing with unread bytes would reset the connection, and might lose the reply.
+      if ((needsMore || discards) && !isClosed(in) && !hasBeenPulled(in)) {
+        pull(in);
+      }
+    }
+
+    private void setTimer(boolean isOn) {
+      if (isOn && !isTiming) {
+        scheduleOnce(headTimeout, headTimeout);
+      } else if (isTiming && !isOn) {
+        cancelTimer(headTimeout);
+      }
+      isTiming = isOn;
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      refuse(Framing.Fault.TOO_SLOW);
+      read();
+    }
+
+    private void refuse(Framing.Fault fault) {
+      discards = true;
+      if (!framing.isInBody()) {
+        turns.setFault(fault);
+        onHead(RawHead.UNREADABLE);
+      }
+    }
+
+    @Override
+    public void onHead(RawHead head) {
+      turns.putHead(head);
+      isLastRequest = head.isLast();
+      output = head.substitute(port.confirmsEmptyBodies());
     }
 
     @Override
     public void onData(int from, int to, boolean isChunked) {
-      ByteString data = bytes.slice(origin + from, origin + to);
       if (isChunked) {
-        write(Integer.toHexString(data.size()) + "\r\n");
-        output.putBytes(data.toArrayUnsafe());
-        write("\r\n");
+        chunks = chunks == null ? new ByteArrayOutputStream(to - from) : chunks;
+        chunks.write(input, from, to - from);
       } else {
-        output.append(data);
+        // Not compacted: the parser keeps the array of the last head that it has seen.
+        output = output.concat(ByteString.fromArrayUnsafe(input, from, to - from));
       }
     }
 
     @Override
     public void onChunkedBodyEnd() {
-      write("0\r\n\r\n");
+      endChunk();
+      output = output.concat(LAST_CHUNK);
     }
 
-    private void write(String text) {
-      output.putBytes(text.getBytes(StandardCharsets.US_ASCII));
-    }
-  }
-
-  private final class Logic extends FlowLogic {
-
-    private final Framing framing = new Framing();
-    private final Charge charge = Charge.to(heads);
-    private ByteString held = ByteString.emptyByteString();
-    private int pieces;
-    private int charged;
-    private boolean isRefused;
-
-    @Override
-    public void postStop() {
-      charge.close();
-    }
-
-    @Override
-    public void onPush() {
-      ByteString bytes = grab(in);
-      if (isRefused) {
-        // Closing with unread bytes would reset the connection, and might lose the reply.
-        pull(in);
-        return;
+    private void endChunk() {
+      if (chunks != null) {
+        output =
+            output
+                .concat(ByteString.fromString(Integer.toHexString(chunks.size()) + "\r\n"))
+                .concat(ByteString.fromArrayUnsafe(chunks.toByteArray()))
+                .concat(LINE_END);
+        chunks = null;
       }
-      ByteString all = held.concat(bytes);
-      Rewriter rewriter = new Rewriter(all, held.size());
-      int passed = framing.read(bytes.toArrayUnsafe(), rewriter);
-      hold(passed == 0 ? all : bytes.drop(passed), passed > 0);
-      ByteString checked = rewriter.output.result().compact();
-      Optional<Framing.Fault> fault = framing.fault().or(this::chargeHead);
-      if (fault.isPresent()) {
-        refuse(checked, fault.get());
-      } else if (checked.isEmpty()) {
-        pull(in);
-      } else {
-        pass(checked);
-      }
-    }
-
-    private void hold(ByteString remaining, boolean isNew) {
-      pieces = isNew ? 0 : pieces + 1;
-      held = pieces % MAX_PIECES == 0 ? remaining.compact() : remaining;
-    }
-
-    private Optional<Framing.Fault> chargeHead() {
-      int bytes = Math.max(0, framing.headBytes() - SHORT_HEAD);
-      // Most heads are short, and need not wait for the budget's lock.
-      if (bytes != charged && !charge.hold(bytes)) {
-        return Optional.of(Framing.Fault.BUSY);
-      }
-      charged = bytes;
-      return Optional.empty();
-    }
-
-    /** Passes bytes on in the form that Akka HTTP's parser takes, also without encryption. */
-    private void pass(ByteString bytes) {
-      push(out, new SessionBytes(null, bytes));
-    }
-
-    private void refuse(ByteString checked, Framing.Fault fault) {
-      isRefused = true;
-      held = ByteString.emptyByteString();
-      charge.close();
-      ByteString last =
-          framing.isInBody()
-              ? checked
-              : checked.concat(ByteString.fromString(fault.name() + " / HTTP/1.1\r\n\r\n"));
-      if (!last.isEmpty()) {
-        pass(last);
-      }
-      complete(out);
-      pull(in);
     }
   }
 }

@@ -3,8 +3,9 @@ package dev.ringo.http.gateway;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
 import akka.stream.SystemMaterializer;
-import akka.stream.javadsl.Flow;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -99,7 +99,7 @@ public final class Gateway {
         return CompletableFuture.failedFuture(e);
       }
     }
-    Connections connections = new Connections();
+    Connections connections = new Connections(settings.connections());
     CompletableFuture<Done> stopping = new CompletableFuture<>();
     RequestHandler handler =
         handler(
@@ -109,11 +109,10 @@ public final class Gateway {
             tokens,
             settings,
             settings.hostNames(system.settings().config()),
-            connections::count,
+            connections,
             stopping);
-    ConnectionStage stage =
-        new ConnectionStage(settings.maxConnections(), connections, handler::handle);
-    return HttpPort.bind(system, settings, tls, Flow.fromGraph(stage))
+    return new HttpPort(system, settings, tls, connections, handler)
+        .bind(settings.port())
         .thenCompose(
             port ->
                 bindS3(system, settings, tls, handler, connections)
@@ -129,6 +128,9 @@ public final class Gateway {
                   "Gateway listening on {} with a limit of {} connections",
                   gateway.address(),
                   settings.maxConnections());
+              if (settings.maxConnections() == GatewaySettings.connectionsForDescriptors()) {
+                LOG.warn("For more connections, raise the limit on open files (ulimit -n)");
+              }
               gateway.s3Address().ifPresent(address -> LOG.info("S3 API listening on {}", address));
               return gateway;
             });
@@ -145,10 +147,8 @@ public final class Gateway {
     if (port.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    S3RequestHandler handler = shared.forS3();
-    ConnectionStage stage =
-        new ConnectionStage(settings.maxConnections(), connections, handler::handle);
-    return HttpPort.bindWithRawHeads(system, settings, port.get(), tls, Flow.fromGraph(stage))
+    return new HttpPort(system, settings, tls, connections, shared.forS3())
+        .bind(port.get())
         .thenApply(Optional::of);
   }
 
@@ -159,8 +159,11 @@ public final class Gateway {
       Tokens tokens,
       GatewaySettings settings,
       HostNames names,
-      IntSupplier connections,
+      Connections connections,
       CompletableFuture<Done> stopping) {
+    SharedKillSwitch endOfStreams = KillSwitches.shared("gateway");
+    CompletionStage<Done> stopped = stopping;
+    stopped.thenRun(endOfStreams::shutdown);
     return new RequestHandler(
         new GatewayContext(
             client,
@@ -180,17 +183,22 @@ public final class Gateway {
             settings.bodies(),
             settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
-            stopping),
+            stopping,
+            endOfStreams),
         new Metrics(
                 client,
                 settings.budgets(),
                 services.meter().totals(),
                 new BucketMetrics(
                     services.member().catalog(), services.quotas(), services.coding()),
-                connections)
+                new Metrics.Load(
+                    connections::count,
+                    connections::bufferedBytes,
+                    connections.limits().bufferBytes(),
+                    connections.shed))
             .with(settings.accessLog()),
         tokens,
-        settings.s3());
+        settings);
   }
 
   /**
@@ -205,6 +213,10 @@ public final class Gateway {
         CoordinatedShutdown.PhaseServiceRequestsDone(),
         "end-gateway-" + address().getPort(),
         () -> stop(shutdown.getShutdownReason().equals(removed) ? Duration.ZERO : deadline));
+  }
+
+  Connections connections() {
+    return connections;
   }
 
   public InetSocketAddress address() {

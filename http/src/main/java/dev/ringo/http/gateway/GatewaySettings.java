@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway;
 
 import akka.http.javadsl.settings.ServerSettings;
+import com.sun.management.UnixOperatingSystemMXBean;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.http.auth.TokenSettings;
@@ -29,8 +30,8 @@ import java.util.stream.Stream;
  * The validated settings of {@code ringo.http} and {@code ringo.value}. Sizes are in bytes.
  *
  * @param names the host names, besides the host, by which browsers may call the gateway
- * @param maxConnections number of connections that are served concurrently; as many more, up to
- *     {@link #MAX_REFUSED_CONNECTIONS}, get a 503
+ * @param maxConnections number of authenticated connections
+ * @param maxBufferBytes limit for the buffers of all connections
  * @param heartbeatInterval interval between heartbeats to waiting clients
  */
 public record GatewaySettings(
@@ -39,6 +40,8 @@ public record GatewaySettings(
     Set<String> names,
     ValueLimits values,
     int maxConnections,
+    long maxBufferBytes,
+    Duration headTimeout,
     Budgets budgets,
     AccessLog accessLog,
     BodyLimits bodies,
@@ -47,13 +50,14 @@ public record GatewaySettings(
     S3Settings s3,
     ServerSettings server) {
 
-  /** Number of connections beyond the limit that are accepted, to answer them with an error. */
-  static final int MAX_REFUSED_CONNECTIONS = 1024;
-
   /** Memory of an idle connection in bytes, encrypted or not. */
   private static final int CONNECTION_BYTES = 24 * 1024;
 
+  /** For the JVM, the cluster's connections and open chunks, or a quarter of a lower limit. */
   private static final int RESERVED_DESCRIPTORS = 1024;
+
+  /** Fits the largest head with a value in each direction. */
+  private static final int MIN_BUFFER_BYTES = 4 << 20;
 
   /** Reads the configuration, or fails with the key of an invalid setting. */
   public static GatewaySettings of(Config config) {
@@ -101,8 +105,8 @@ public record GatewaySettings(
     long drain = http.getBytes("drain-limit");
     section.require(drain >= 0, "drain-limit", "0 or more");
     Timeouts timeouts = timeouts(section);
-    int effective = effectiveMaxConnections(connections, connectionMemory / CONNECTION_BYTES);
-    ServerSettings server = server(config, effective, values.max() + drain);
+    long affordable = Math.min(connectionMemory / CONNECTION_BYTES, connectionsForDescriptors());
+    ServerSettings server = server(config, values.max() + drain);
     Duration idle = section.positive("server.idle-timeout");
     Duration heartbeat = section.positive("heartbeat-interval");
     section.require(
@@ -119,7 +123,9 @@ public record GatewaySettings(
         port,
         Set.copyOf(http.getStringList("allowed-hosts")),
         values,
-        effective,
+        (int) Math.max(1, Math.min(connections, affordable)),
+        Math.max(MIN_BUFFER_BYTES, section.bytesOrShare("max-buffer-bytes")),
+        section.positive("head-timeout"),
         budgets,
         new AccessLog(section),
         new BodyLimits(drain, body),
@@ -142,30 +148,29 @@ public record GatewaySettings(
    * Configures Akka HTTP. Its limit for bodies is one chunk higher than the gateway's: the body
    * would appear truncated if the chunk that exceeds the gateway's limit did not arrive in full.
    */
-  private static ServerSettings server(Config config, int maxConnections, long maxBytes) {
+  private static ServerSettings server(Config config, long maxBytes) {
     Config overrides = config.getConfig("ringo.http.server").atPath("akka.http.server");
     ServerSettings settings = ServerSettings.create(overrides.withFallback(config));
-    return settings
-        .withMaxConnections(maxConnections + Math.min(MAX_REFUSED_CONNECTIONS, maxConnections))
-        .withParserSettings(
-            settings
-                .getParserSettings()
-                .withMaxContentLength(maxBytes + settings.getParserSettings().getMaxChunkSize()));
+    return settings.withParserSettings(
+        settings
+            .getParserSettings()
+            .withMaxContentLength(maxBytes + settings.getParserSettings().getMaxChunkSize()));
   }
 
-  /** Limits the number of connections to those that memory and file descriptors allow. */
-  private static int effectiveMaxConnections(int configured, long memoryLimit) {
-    long limit = Math.min(configured, memoryLimit);
-    if (ManagementFactory.getOperatingSystemMXBean()
-        instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
-      long spare =
-          unix.getMaxFileDescriptorCount()
-              - OpenFiles.descriptorBudget()
-              - MAX_REFUSED_CONNECTIONS
-              - RESERVED_DESCRIPTORS;
-      // A connection has a socket, and may have the file of an upload.
-      limit = Math.min(limit, spare / 2);
-    }
-    return (int) Math.max(limit, 1);
+  Connections.Limits connections() {
+    return new Connections.Limits(maxConnections, maxBufferBytes);
+  }
+
+  /** Returns the number of authenticated connections that the process has file descriptors for. */
+  static long connectionsForDescriptors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? connectionsFor(unix.getMaxFileDescriptorCount(), OpenFiles.descriptorBudget())
+        : Long.MAX_VALUE;
+  }
+
+  /** Each connection has a socket and perhaps the file of an upload. A spare one has no file. */
+  static long connectionsFor(long descriptors, long forDataFiles) {
+    long free = descriptors - forDataFiles - Math.min(RESERVED_DESCRIPTORS, descriptors / 4);
+    return Math.max(free / 3, (free - Connections.Limits.MAX_SPARE) / 2);
   }
 }

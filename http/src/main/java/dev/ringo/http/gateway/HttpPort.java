@@ -10,9 +10,10 @@ import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
 import akka.stream.SystemMaterializer;
 import akka.stream.TLSProtocol.SendBytes;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.stream.TLSProtocol.SslTlsOutbound;
+import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
-import akka.util.ByteString;
-import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.log.ConnectionLog;
 import dev.ringo.rpc.EventLoops;
@@ -27,7 +28,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
@@ -50,79 +49,41 @@ import javax.net.ssl.SSLEngine;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpPort {
 
-  /** Bytes that each connection adds to the shared budget for large request heads. */
-  private static final int HEAD_BYTES_PER_CONNECTION = 4096;
-
   /** How often a blocked write is tried again within the idle timeout. */
   private static final int WRITE_PROBES = 8;
 
+  private final GatewaySettings settings;
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
-  private final Function<Channel, Flow<ByteString, ByteString, NotUsed>> http;
+  private final Connections connections;
+  private final PortHandler handler;
+  private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed>
+      akkaHttp;
   private final Materializer materializer;
   private final EventLoopGroup threads;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private Channel listener;
 
-  private HttpPort(
+  HttpPort(
       ActorSystem<?> system,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls,
-      Function<Channel, Flow<ByteString, ByteString, NotUsed>> http) {
+      Connections connections,
+      PortHandler handler) {
+    this.settings = settings;
     this.server = settings.server();
     this.tls = tls;
-    this.http = http;
+    this.connections = connections;
+    this.handler = handler;
+    this.akkaHttp = Http.get(system).serverLayer(server);
     this.materializer = SystemMaterializer.get(system).materializer();
     this.threads = EventLoops.of(system);
   }
 
-  static CompletionStage<HttpPort> bind(
-      ActorSystem<?> system,
-      GatewaySettings settings,
-      Optional<Supplier<SSLEngine>> tls,
-      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
-    FramingStage framing = new FramingStage(headBudget(settings), Optional.empty());
-    var serverLayer = Http.get(system).serverLayer(settings.server());
-    Function<Channel, Flow<ByteString, ByteString, NotUsed>> http =
-        connection -> {
-          ConnectionLog log = new ConnectionLog(settings.accessLog(), connection);
-          return Flow.fromGraph(framing)
-              .via(Flow.of(HttpRequest.class).map(log::onRequest).via(handler).join(serverLayer))
-              .map(
-                  output ->
-                      SingleChunkReplies.rewriteHead(log.onOutput(((SendBytes) output).bytes())));
-        };
-    return new HttpPort(system, settings, tls, http).open(settings.host(), settings.port());
-  }
-
-  /** Opens a port whose requests have their heads only in an attribute: see {@link RawHeads}. */
-  static CompletionStage<HttpPort> bindWithRawHeads(
-      ActorSystem<?> system,
-      GatewaySettings settings,
-      int port,
-      Optional<Supplier<SSLEngine>> tls,
-      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
-    ByteBudget budget = headBudget(settings);
-    var serverLayer = Http.get(system).serverLayer(settings.server());
-    Function<Channel, Flow<ByteString, ByteString, NotUsed>> http =
-        connection -> {
-          RawHeads heads = new RawHeads();
-          ConnectionLog log = new ConnectionLog(settings.accessLog(), connection);
-          var requests = Flow.of(HttpRequest.class).map(it -> log.onRequest(heads.attach(it)));
-          return Flow.fromGraph(new FramingStage(budget, Optional.of(heads)))
-              .via(requests.via(handler).join(serverLayer))
-              .map(output -> log.onOutput(((SendBytes) output).bytes()));
-        };
-    return new HttpPort(system, settings, tls, http).open(settings.host(), port);
-  }
-
-  private static ByteBudget headBudget(GatewaySettings settings) {
-    return new ByteBudget((long) settings.maxConnections() * HEAD_BYTES_PER_CONNECTION);
-  }
-
-  private CompletionStage<HttpPort> open(String host, int port) {
+  /** Listens on a port of the gateway's host. */
+  CompletionStage<HttpPort> bind(int port) {
     CompletableFuture<HttpPort> bound = new CompletableFuture<>();
-    listen(host, port)
+    listen(settings.host(), port)
         .addListener(
             (ChannelFuture done) -> {
               if (done.isSuccess()) {
@@ -138,8 +99,8 @@ final class HttpPort {
     ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
           @Override
-          protected void initChannel(Channel connection) {
-            serve(connection);
+          protected void initChannel(Channel channel) {
+            serve(channel);
           }
         };
     ChannelFuture bound =
@@ -154,33 +115,36 @@ final class HttpPort {
             .childHandler(initializer)
             .bind(host, port);
     listener = bound.channel();
+    connections.addPort(listener.config()::setAutoRead);
     return bound;
   }
 
-  private void serve(Channel connection) {
-    open.add(connection);
-    Channel port = connection.parent();
-    acceptUpToLimit(port);
-    connection.closeFuture().addListener(closed -> acceptUpToLimit(port));
+  private void serve(Channel channel) {
+    open.add(channel);
+    Connections.Connection connection =
+        connections.add(() -> channel.eventLoop().execute(() -> ChannelStage.reset(channel)));
+    channel.closeFuture().addListener(closed -> connection.close());
     long idle = server.getTimeouts().idleTimeout().toNanos();
     Socket socket =
-        ((SocketChannel) ((AbstractNioChannel.NioUnsafe) connection.unsafe()).ch()).socket();
+        ((SocketChannel) ((AbstractNioChannel.NioUnsafe) channel.unsafe()).ch()).socket();
     server.getSocketOptions().forEach(option -> option.afterConnect(socket));
-    tls.ifPresent(engines -> connection.pipeline().addLast(new SslHandler(engines.get())));
-    connection
+    tls.ifPresent(engines -> ChargedTls.addTo(channel.pipeline(), engines.get(), connection));
+    channel
         .pipeline()
         // The pieces of a reply are written together, but none waits for later ones.
         .addLast(
             new FlushConsolidationHandler(
                 FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
         .addLast(new IdleStateHandler(true, 0, idle / WRITE_PROBES, idle, TimeUnit.NANOSECONDS));
-    http.apply(connection).join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
-  }
-
-  private synchronized void acceptUpToLimit(Channel port) {
-    if (port.isOpen()) {
-      port.config().setAutoRead(open.size() < server.getMaxConnections());
-    }
+    ConnectionLog log = new ConnectionLog(settings.accessLog(), channel);
+    Turns turns = new Turns();
+    Flow<HttpRequest, HttpResponse, NotUsed> requests =
+        Flow.fromGraph(new ConnectionStage(connections, connection, turns, log, handler));
+    Flow.fromGraph(new FramingStage(connection, turns, handler, settings.headTimeout()))
+        .via(requests.join(akkaHttp))
+        .map(output -> SingleChunkReplies.rewriteHead(log.onOutput(((SendBytes) output).bytes())))
+        .join(Flow.fromGraph(new ChannelStage(channel, connection, turns)))
+        .run(materializer);
   }
 
   InetSocketAddress address() {

@@ -23,17 +23,11 @@ import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.gateway.data.CodingRequests;
-import dev.ringo.http.gateway.data.DomainRequests;
 import dev.ringo.http.gateway.data.ErasureRequests;
-import dev.ringo.http.gateway.data.ProofRequests;
 import dev.ringo.http.gateway.data.ReplicaCountRequests;
 import dev.ringo.http.gateway.data.RetentionRequests;
-import dev.ringo.http.gateway.data.TableRequests;
-import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
-import dev.ringo.http.s3.api.MinorityGate;
-import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.model.Failure;
 import dev.ringo.rpc.tls.Certificates;
 import io.opentelemetry.api.trace.Span;
@@ -43,8 +37,8 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The handler of all requests. Logs unexpected failures, and answers them with a 500. */
-final class RequestHandler {
+/** The handler of the HTTP port. Logs unexpected failures, and answers them with a 500. */
+final class RequestHandler implements PortHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
@@ -59,46 +53,39 @@ final class RequestHandler {
   private final GatewayContext context;
   private final ActorSystem<?> system;
   private final Uploads uploads;
-  private final DomainRequests domains;
-  private final TableRequests tables;
+  private final TokenShares shares;
+  private final int maxConnections;
   private final RetentionRequests retention;
   private final ReplicaCountRequests replicaCounts;
   private final CodingRequests coding;
   private final ErasureRequests erasures;
-  private final ProofRequests proofs;
   private final Access access;
   private final TokenRequests tokens;
   private final Metrics metrics;
   private final Monitoring monitoring;
-  private final ClusterManagement management;
   private final S3Bridge bridge;
   private final S3RequestHandler s3;
 
-  RequestHandler(GatewayContext context, Metrics metrics, Tokens known, S3Settings settings) {
+  RequestHandler(GatewayContext context, Metrics metrics, Tokens known, GatewaySettings settings) {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
-    this.domains = new DomainRequests(context, metrics.buckets()::requestsFor);
-    this.tables = new TableRequests(context);
+    this.shares = new TokenShares(context, metrics.buckets(), settings.s3());
+    this.maxConnections = settings.maxConnections();
     this.retention = new RetentionRequests(context.client());
     this.replicaCounts = new ReplicaCountRequests(context.client());
     this.coding = new CodingRequests(context.client(), context.coding());
     this.erasures = new ErasureRequests(context.client());
-    this.proofs = new ProofRequests(context.proofs(), context.budgets().replies());
-
     this.access = new Access(known);
     this.tokens = new TokenRequests(known, uploads);
-    this.management = new ClusterManagement(context);
     this.metrics = metrics;
     this.monitoring =
         new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
 
-    S3Handler api =
-        new MinorityGate(context, settings.allowsStaleReads(), settings.hasEncryptedDisks());
     AccessKeys keys = new AccessKeys(access);
     boolean isTls = Certificates.of(system.settings().config()).isPresent();
-    this.bridge = new S3Bridge(uploads, api, keys, settings.port(), isTls);
-    this.s3 = new S3RequestHandler(context, settings, isTls, keys, metrics, api);
+    this.bridge = new S3Bridge(shares, keys, metrics.buckets(), settings.s3().port(), isTls);
+    this.s3 = new S3RequestHandler(context, settings, isTls, keys, metrics, shares);
   }
 
   /** Returns the handler for the S3 port of the same gateway. */
@@ -106,15 +93,30 @@ final class RequestHandler {
     return s3;
   }
 
-  /** Handles a request. Never throws, and the returned stage never fails. */
-  CompletionStage<HttpResponse> handle(HttpRequest request) {
+  @Override
+  public boolean confirmsEmptyBodies() {
+    return false;
+  }
+
+  @Override
+  public CompletionStage<HttpResponse> handle(RawHead raw, HttpRequest framed, Client client) {
+    NativeHead head = new NativeHead(raw);
+    Optional<HttpResponse> refusal = head.refusal();
+    if (refusal.isPresent()) {
+      client.closeAfterReply();
+      return CompletableFuture.completedFuture(refusal.get());
+    }
+    return handle(head.applyTo(framed), client);
+  }
+
+  CompletionStage<HttpResponse> handle(HttpRequest request, Client client) {
     long begin = System.nanoTime();
     RequestId id = RequestId.of(request);
     try {
       Call call = Call.of(request, context.timeouts());
       AccessRecord.of(request).ifPresent(it -> it.describe(call, id));
       Span span = Tracing.begin(call);
-      return respond(call)
+      return respond(call, client)
           .exceptionally(bug -> internalError(id, bug))
           .thenApply(
               reply -> {
@@ -130,7 +132,7 @@ final class RequestHandler {
     }
   }
 
-  private CompletionStage<HttpResponse> respond(Call call) {
+  private CompletionStage<HttpResponse> respond(Call call, Client client) {
     boolean wasInMinority = context.client().isInMinority();
     Optional<HttpResponse> refusal =
         context
@@ -143,7 +145,7 @@ final class RequestHandler {
             : !call.isGet() && call.isCrossSite()
                 ? respond(call, CROSS_SITE)
                 : access
-                    .admit(call, this::operation)
+                    .admit(call, authorized -> admit(authorized, client))
                     .thenCompose(operation -> respond(call, operation));
     if (call.isGet() && call.route().showsData()) {
       reply =
@@ -183,6 +185,17 @@ final class RequestHandler {
     return call.route() == Route.TABLE || call.route() == Route.ENTRY;
   }
 
+  /** At the connection limit, only requests for data are refused, so that operators get through. */
+  private Operation admit(Call call, Client client) {
+    if (call.route().isPublic()
+        || client.admit(call.caller().name())
+        || !call.route().isForData()) {
+      return operation(call);
+    }
+    client.closeAfterReply();
+    return Operation.reply(Replies.tooManyConnections(maxConnections));
+  }
+
   private Operation operation(Call call) {
     Optional<HttpResponse> wrongMethod = call.route().refusal(call.request().method());
     Operation operation =
@@ -195,19 +208,20 @@ final class RequestHandler {
   }
 
   private Operation dispatch(Call call) {
+    TokenShares.Handlers own = shares.of(call.caller().name());
     return switch (call.route()) {
-      case DOMAINS, DOMAIN, VALUES, VERSIONS -> domains.of(call);
-      case TABLE, ENTRY -> tables.of(call);
+      case DOMAINS, DOMAIN, VALUES, VERSIONS -> own.domains().of(call);
+      case TABLE, ENTRY -> own.tables().of(call);
       case S3 -> bridge.of(call);
       case RETENTION -> retention.of(call);
       case REPLICA_COUNT -> replicaCounts.of(call);
       case CODING -> coding.of(call);
       case LEAVE ->
           coding.refusalToLeave(call).map(Operation::reply).orElseGet(() -> monitoring.of(call));
-      case STATE, PROOF -> proofs.of(call);
+      case STATE, PROOF -> own.proofs().of(call);
       case ERASURES -> erasures.list(call, context.clock()::now);
       case TOKENS, TOKEN -> tokens.of(call);
-      case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> management.of(call);
+      case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> own.management().of(call);
       default -> monitoring.of(call);
     };
   }

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import akka.http.javadsl.model.headers.RawRequestURI;
 import dev.ringo.http.auth.AccessKeys;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Age;
@@ -15,9 +14,9 @@ import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.Uploads;
+import dev.ringo.http.management.BucketMetrics;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
-import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.signing.RequestHead;
@@ -40,9 +39,13 @@ import java.util.regex.Pattern;
  * @param port the S3 port, to which share links lead
  */
 record S3Bridge(
-    Uploads uploads, S3Handler api, AccessKeys keys, Optional<Integer> port, boolean isTls) {
+    TokenShares shares,
+    AccessKeys keys,
+    BucketMetrics metrics,
+    Optional<Integer> port,
+    boolean isTls) {
 
-  /** The parameters that stand for headers, which this port's parser would normalize. */
+  /** The parameters that stand for headers, which a browser sends only in Latin-1. */
   private static final List<String> CONTENT_HEADERS =
       List.of(
           "cache-control",
@@ -79,8 +82,8 @@ record S3Bridge(
 
   private CompletionStage<HttpResponse> serve(Call call, String id) {
     RequestHead head = headOf(call);
-    AccessRecord.of(call.request())
-        .ifPresent(it -> it.version = head.parameters().get("versionId"));
+    AccessRecord.of(call.request()).ifPresent(it -> S3Logging.describe(head, List.of(), it));
+    Uploads uploads = shares.of(call.caller().name()).uploads();
     VerifiedBody body =
         new VerifiedBody(uploads, call.request(), head.effectiveHeaders(), Optional::empty);
     return completedFuture(head)
@@ -95,8 +98,9 @@ record S3Bridge(
 
   private CompletionStage<HttpResponse> execute(
       Call call, S3Request request, RequestHead head, String id) {
-    S3Operation operation = api.route(request);
-    AccessRecord.of(call.request()).ifPresent(it -> it.operation = "s3:" + operation.name());
+    S3Operation operation = shares.of(call.caller().name()).s3().route(request);
+    metrics.count(request.bucket(), request.isRead());
+    AccessRecord.of(call.request()).ifPresent(it -> S3Logging.describe(request, operation, it));
     if (!operation.allows(request)) {
       throw request.denied(operation.permission().orElseThrow());
     }
@@ -111,13 +115,11 @@ record S3Bridge(
 
   private static RequestHead headOf(Call call) {
     HttpRequest request = call.request();
-    String target = request.getHeader(RawRequestURI.class).orElseThrow().uri();
+    String target = call.target();
     RequestHead line =
         RequestHead.parse(
             "%s %s HTTP/1.1\n\n"
-                .formatted(
-                    request.method().value(),
-                    target.substring(target.indexOf(Call.S3) + Call.S3.length())));
+                .formatted(request.method().value(), target.substring(Call.S3.length())));
     Map<String, String> parameters = new HashMap<>(line.parameters());
     Map<String, String> headers = new HashMap<>();
     request
@@ -126,7 +128,7 @@ record S3Bridge(
             it ->
                 headers.merge(it.lowercaseName(), it.value(), (first, next) -> first + "," + next));
     CONTENT_HEADERS.forEach(
-        name -> headers.compute(name, (same, normalized) -> parameters.remove(name)));
+        name -> headers.compute(name, (same, header) -> parameters.remove(name)));
     request
         .entity()
         .getContentLengthOption()

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpHeader;
@@ -14,16 +13,15 @@ import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.s3.api.PublicReads;
-import dev.ringo.http.s3.exchange.CopyHeader;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
-import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.signing.FormUpload;
@@ -46,9 +44,7 @@ import java.util.regex.Pattern;
 /**
  * The handler of the S3 port. Authenticates and authorizes each request before its body is read.
  */
-final class S3RequestHandler {
-
-  private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
+final class S3RequestHandler implements PortHandler {
 
   private static final Pattern HEALTH =
       Pattern.compile("/minio/health/(live|ready|cluster|cluster/read)");
@@ -60,31 +56,38 @@ final class S3RequestHandler {
   private final boolean isTls;
   private final AccessKeys keys;
   private final Metrics metrics;
-  private final S3Handler api;
+  private final TokenShares shares;
+  private final int maxConnections;
   private final Uploads uploads;
 
   S3RequestHandler(
       GatewayContext context,
-      S3Settings settings,
+      GatewaySettings settings,
       boolean isTls,
       AccessKeys keys,
       Metrics metrics,
-      S3Handler api) {
+      TokenShares shares) {
     this.context = context;
-    this.hosts = settings.hosts();
-    this.allowsSignatureV2 = settings.allowsSignatureV2();
+    this.hosts = settings.s3().hosts();
+    this.allowsSignatureV2 = settings.s3().allowsSignatureV2();
     this.isTls = isTls;
     this.keys = keys;
     this.metrics = metrics;
-    this.api = api;
+    this.shares = shares;
+    this.maxConnections = settings.maxConnections();
     this.uploads = new Uploads(context);
   }
 
-  /** Handles a request. Never throws, and the returned stage never fails. */
-  CompletionStage<HttpResponse> handle(HttpRequest request) {
-    Exchange exchange = new Exchange(request);
-    return CompletableFuture.completedFuture(request.getAttribute(RawHeads.ATTRIBUTE))
-        .thenCompose(head -> exchange.begin(RequestHead.parse(head.orElseThrow())))
+  @Override
+  public boolean confirmsEmptyBodies() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<HttpResponse> handle(RawHead head, HttpRequest framed, Client client) {
+    Exchange exchange = new Exchange(framed, client);
+    return CompletableFuture.completedFuture(head.text())
+        .thenCompose(text -> exchange.begin(RequestHead.parse(text)))
         .exceptionally(exchange::error)
         .thenCompose(exchange::finish);
   }
@@ -92,9 +95,7 @@ final class S3RequestHandler {
   /** Without tokens, a web page of another site could make up a presigned URL. */
   private void refuseOtherSites(RequestHead head, boolean isOriginAllowed) {
     String host = head.hostName();
-    if (!context.names().isKnown(host)
-        && !IP_ADDRESS.matcher(host).matches()
-        && head.endpoint(hosts).isEmpty()) {
+    if (!context.names().isKnown(host) && head.endpoint(hosts).isEmpty()) {
       throw S3Error.ACCESS_DENIED.exception(
           "This node is not known as " + host + ". Add the name to ringo.http.s3.hosts.");
     } else if (!head.isRead() && !isOriginAllowed && Call.isCrossSite(head::header)) {
@@ -121,7 +122,7 @@ final class S3RequestHandler {
   private CompletionStage<BucketRules> rulesOf(String bucket) {
     return bucket.isEmpty()
         ? completedFuture(BucketRules.NONE)
-        : api.rulesOf(S3Request.domainOf(bucket));
+        : shares.of("").s3().rulesOf(S3Request.domainOf(bucket));
   }
 
   /**
@@ -154,6 +155,7 @@ final class S3RequestHandler {
 
     private final long begin = System.nanoTime();
     private final HttpRequest http;
+    private final Client client;
     private RequestId id = RequestId.of(name -> Optional.empty());
     private String method = "";
     private String route = "s3";
@@ -162,14 +164,15 @@ final class S3RequestHandler {
     private Optional<FormUpload> form = Optional.empty();
     private Optional<CrossOrigin> crossOrigin = Optional.empty();
 
-    Exchange(HttpRequest http) {
+    Exchange(HttpRequest http, Client client) {
       this.http = http;
+      this.client = client;
     }
 
     CompletionStage<HttpResponse> begin(RequestHead head) {
       id = RequestId.of(head::header);
       method = head.method();
-      AccessRecord.of(http).ifPresent(it -> describe(head, it));
+      AccessRecord.of(http).ifPresent(it -> S3Logging.describe(head, hosts, it));
       if (head.header("origin").isEmpty()) {
         return dispatch(head);
       }
@@ -178,26 +181,6 @@ final class S3RequestHandler {
               rules -> {
                 crossOrigin = CrossOrigin.match(head, rules.cors(), keys.areRequired());
                 return dispatch(head);
-              });
-    }
-
-    private void describe(RequestHead head, AccessRecord access) {
-      access.forwardedFor = head.headers().get("x-forwarded-for");
-      access.method = method;
-      access.bucket = head.bucket(hosts).getBytes(UTF_8);
-      access.key = head.key(hosts).getBytes(UTF_8);
-      access.version = head.parameters().get("versionId");
-    }
-
-    private void describe(S3Request request, AccessRecord access) {
-      // The key of a form is not in its head.
-      access.key = request.key().getBytes(UTF_8);
-      CopyHeader.of(request)
-          .ifPresent(
-              source -> {
-                access.sourceBucket = source.bucket();
-                access.sourceKey = source.key();
-                access.sourceVersion = source.version().orElse(null);
               });
     }
 
@@ -241,7 +224,11 @@ final class S3RequestHandler {
       return upload
           .signature()
           .thenCompose(signature -> authenticate(head, signature))
-          .thenCompose(grant -> execute(upload.toPut(grant.caller(), grant.bodyMeter()), grant))
+          .thenCompose(
+              grant ->
+                  execute(
+                      upload.toPut(grant.caller(), handlers(grant).uploads(), grant.bodyMeter()),
+                      grant))
           .thenApply(reply -> upload.replyFor(reply, isTls));
     }
 
@@ -281,7 +268,7 @@ final class S3RequestHandler {
       body =
           Optional.of(
               new VerifiedBody(
-                  uploads,
+                  handlers(grant).uploads(),
                   http.addAttribute(StreamedBody.METER, grant.bodyMeter()),
                   headers,
                   chain));
@@ -289,18 +276,39 @@ final class S3RequestHandler {
     }
 
     private CompletionStage<HttpResponse> execute(S3Request request, AccessKeys.Grant grant) {
-      AccessRecord.of(http).ifPresent(it -> describe(request, it));
-      S3Operation operation = api.route(request);
+      S3Operation operation = handlers(grant).s3().route(request);
+      AccessRecord.of(http).ifPresent(it -> S3Logging.describe(request, operation, it));
       route = "s3:" + operation.name();
       span = Tracing.begin(request, route);
       metrics.buckets().count(request.bucket(), request.isRead());
       return authorize(request, operation, !grant.equals(AccessKeys.Grant.ANONYMOUS))
-          .thenCompose(allowed -> operation.run(allowed, id.text()))
+          .thenCompose(
+              allowed -> {
+                admit(grant);
+                return operation.run(allowed, id.text());
+              })
           .thenApply(
               reply -> {
                 keys.audit(request, operation, reply);
                 return isHead() ? reply : grant.replyMeter().apply(reply);
               });
+    }
+
+    private static String shareOf(AccessKeys.Grant grant) {
+      return grant.equals(AccessKeys.Grant.ANONYMOUS) ? Connections.PUBLIC : grant.caller().name();
+    }
+
+    private TokenShares.Handlers handlers(AccessKeys.Grant grant) {
+      return shares.of(shareOf(grant));
+    }
+
+    private void admit(AccessKeys.Grant grant) {
+      if (!client.admit(shareOf(grant))) {
+        client.closeAfterReply();
+        throw S3Error.SLOW_DOWN
+            .exception(Replies.connectionLimit(maxConnections))
+            .withHeader("Retry-After", "1");
+      }
     }
 
     private boolean isHead() {

@@ -10,29 +10,40 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.AccessRecord.Deletion;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.ring.DomainName;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Logs the requests of one connection. It watches the rendered replies, because Akka HTTP answers
- * unparsable requests itself. There, each head and each chunk begins a new piece. Thread-safe.
+ * Logs the requests of one connection. It watches the rendered replies, to see where each ends.
+ * There, each head and each chunk begins a new piece. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ConnectionLog {
 
-  private static final int MAX_NAME_BYTES = 4096;
+  /** Anybody can send a request that fails, so its names are cut. */
+  private static final int MAX_BYTES_IF_FAILED = 128;
+
+  /** Valid methods and versions are shorter. */
+  private static final int MAX_WORD_BYTES = 40;
+
+  /** The objects of a batch deletion are spread over lines with about this many bytes of names. */
+  private static final int MAX_OBJECTS_BYTES = 8 * 1024;
+
   private static final int USUAL_HEAD_BYTES = 1024;
   private static final String LENGTH = "\r\nContent-Length: ";
   private static final ByteString LAST_CHUNK = ByteString.fromString("0\r\n\r\n");
@@ -67,18 +78,8 @@ public final class ConnectionLog {
 
   /** Counts the next piece of the output, and returns it. */
   public synchronized ByteString onOutput(ByteString piece) {
-    if (log.isOn() && !isClosed && piece.nonEmpty()) {
-      if (unanswered.isEmpty()) {
-        unanswered.add(new Exchange());
-        unanswered
-            .element()
-            .access
-            .reply
-            .complete(HttpResponse.create().addAttribute(AccessRecord.ERROR, "unreadable"));
-      }
-      if (unanswered.element().endsWith(piece)) {
-        unanswered.remove().end(false);
-      }
+    if (!unanswered.isEmpty() && piece.nonEmpty() && unanswered.element().endsWith(piece)) {
+      unanswered.remove().end(false);
     }
     return piece;
   }
@@ -89,19 +90,43 @@ public final class ConnectionLog {
     unanswered.clear();
   }
 
-  private static String encode(byte[] name) {
-    return name == null || name.length == 0
-        ? null
-        : PercentEncoding.encode(Arrays.copyOf(name, Math.min(name.length, MAX_NAME_BYTES)))
-            .replace("%2F", "/");
+  private static String encode(byte[] name, int maxBytes) {
+    if (name == null || name.length == 0) {
+      return null;
+    }
+    byte[] kept = Arrays.copyOf(name, Math.min(name.length, maxBytes));
+    // No encoded name has an asterisk.
+    return PercentEncoding.encode(kept).replace("%2F", "/") + (name.length > maxBytes ? "*" : "");
   }
 
-  private static String encode(String name) {
-    return name == null ? null : encode(name.getBytes(UTF_8));
+  private static String encode(String name, int maxBytes) {
+    return name == null ? null : encode(name.getBytes(UTF_8), maxBytes);
   }
 
-  private static Deletion encode(Deletion it) {
-    return new Deletion(encode(it.key()), it.version().map(ConnectionLog::encode), it.error());
+  private static int maxBytes(boolean hasFailed) {
+    return hasFailed ? MAX_BYTES_IF_FAILED : Frame.MAX_KEY_BYTES;
+  }
+
+  /** Returns the objects for each line of a request. */
+  private List<Optional<List<Deletion>>> objectsOf(HttpResponse reply) {
+    Optional<AccessRecord.Deletions> all = reply.getAttribute(AccessRecord.DELETIONS);
+    if (all.isEmpty() || !log.hasKeys) {
+      return List.of(Optional.empty());
+    }
+    List<List<Deletion>> lines = new ArrayList<>();
+    int bytes = MAX_OBJECTS_BYTES;
+    for (Deletion it : all.get().objects()) {
+      String key = encode(it.key(), maxBytes(it.error().isPresent()));
+      int size = key.length() + 2 * MAX_WORD_BYTES;
+      if (bytes + size > MAX_OBJECTS_BYTES) {
+        lines.add(new ArrayList<>());
+        bytes = 0;
+      }
+      bytes += size;
+      Optional<String> version = it.version().map(id -> encode(id, MAX_WORD_BYTES));
+      lines.get(lines.size() - 1).add(new Deletion(key, version, it.error()));
+    }
+    return lines.stream().map(Optional::of).toList();
   }
 
   /** The fields of {@code docs/operations/access-log.md}. Null ones are omitted. */
@@ -181,15 +206,23 @@ public final class ConnectionLog {
 
     /** Waits for the outcome, so that a client cannot hide a deletion by disconnecting. */
     void end(boolean isAborted) {
-      access
-          .reply
-          .thenCompose(
-              reply ->
-                  AccessRecord.errorOf(reply).thenApply(error -> toLine(reply, error, isAborted)))
-          .thenAccept(line -> log.add(line.estimatedBytes(), line::toJson));
+      access.reply.thenAccept(
+          reply -> AccessRecord.errorOf(reply).thenAccept(error -> add(reply, error, isAborted)));
     }
 
-    private Line toLine(HttpResponse reply, Optional<String> error, boolean isAborted) {
+    private void add(HttpResponse reply, Optional<String> error, boolean isAborted) {
+      for (Optional<List<Deletion>> objects : objectsOf(reply)) {
+        Line line = toLine(reply, error, isAborted, objects);
+        log.add(line.estimatedBytes(), line::toJson);
+      }
+    }
+
+    private Line toLine(
+        HttpResponse reply,
+        Optional<String> error,
+        boolean isAborted,
+        Optional<List<Deletion>> objects) {
+      int max = maxBytes(reply.status().isFailure());
       return new Line(
           time,
           access.id,
@@ -197,24 +230,21 @@ public final class ConnectionLog {
               access.forwardedFor == null ? peer : log.proxies.client(peer, access.forwardedFor)),
           access.token,
           access.claimedToken,
-          encode(access.method),
+          encode(access.method, MAX_WORD_BYTES),
           access.operation,
-          encode(access.bucket),
-          log.hasKeys ? encode(access.key) : null,
-          encode(access.version),
-          encode(access.sourceBucket),
-          log.hasKeys ? encode(access.sourceKey) : null,
-          encode(access.sourceVersion),
+          encode(access.bucket, Math.min(max, DomainName.MAX_BYTES)),
+          log.hasKeys ? encode(access.key, max) : null,
+          encode(access.version, MAX_WORD_BYTES),
+          encode(access.sourceBucket, max),
+          log.hasKeys ? encode(access.sourceKey, max) : null,
+          encode(access.sourceVersion, MAX_WORD_BYTES),
           status < 200 ? reply.status().intValue() : status,
           error,
           isAborted ? true : null,
           access.bytesIn,
           sent,
           (System.nanoTime() - begin) / 1000,
-          reply
-              .getAttribute(AccessRecord.DELETIONS)
-              .filter(any -> log.hasKeys)
-              .map(it -> it.objects().stream().map(ConnectionLog::encode).toList()));
+          objects);
     }
   }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.monitoring.CodingProgress;
@@ -53,22 +54,18 @@ public final class BucketMetrics {
     this.quotas = quotas;
   }
 
-  /** Counts a request on the S3 port, if its bucket exists. */
+  /** Counts an S3 request, if its bucket exists. */
   public void count(String bucket, boolean isRead) {
     increment(new String(bucket.getBytes(UTF_8), ISO_8859_1), isRead);
   }
 
   void count(Call call) {
-    switch (call.route()) {
-      case DOMAIN, VALUES, VERSIONS -> count(call, call.dataPrefix());
-      case S3 -> count(call, Call.S3);
-      default -> {}
+    if (call.route() == Route.DOMAIN
+        || call.route() == Route.VALUES
+        || call.route() == Route.VERSIONS) {
+      PercentEncoding.decodeLatin1(call.partsAfter(call.dataPrefix() + "/")[0])
+          .ifPresent(name -> increment(name, call.isGet()));
     }
-  }
-
-  private void count(Call call, String prefix) {
-    PercentEncoding.decodeLatin1(call.partsAfter(prefix + "/")[0])
-        .ifPresent(name -> increment(name, call.isGet()));
   }
 
   /** Returns a bucket's requests through this node since its start; empty if it has no series. */

@@ -1,9 +1,10 @@
 package dev.ringo.http.management;
 
-import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -12,8 +13,6 @@ import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.ExceptionHandler;
 import akka.http.javadsl.server.RejectionHandler;
 import akka.management.cluster.javadsl.ClusterHttpManagementRoutes;
-import akka.stream.KillSwitches;
-import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.Call;
@@ -35,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /**
  * Serves Akka Management's cluster endpoints. Reads go to the library's read-only routes. Writes
@@ -44,6 +44,12 @@ import java.util.concurrent.TimeoutException;
 public final class ClusterManagement {
 
   private static final int MAX_FORM_BYTES = 4096;
+
+  /** These two limit what the library gets to parse. */
+  private static final Pattern TARGET = Pattern.compile("[-\\w.~%!$&'()*+,;=:@/?]{1,1024}+");
+
+  private static final Pattern FORM_TYPE =
+      Pattern.compile("multipart/form-data; ?boundary=[-\\w]{1,70}");
 
   /** An empty line, which clients of server-sent events ignore. */
   private static final ByteString HEARTBEAT = ByteString.fromString("\n");
@@ -58,18 +64,20 @@ public final class ClusterManagement {
   private final GatewayContext context;
   private final ActorSystem<?> system;
   private final Uploads uploads;
-  private final SharedKillSwitch shutdown = KillSwitches.shared("cluster-events");
 
   public ClusterManagement(GatewayContext context) {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
-    CompletionStage<Done> ending = context.stopping();
-    ending.thenRun(shutdown::shutdown);
   }
 
   /** Returns the operation for a call whose method and permission have been checked. */
   public Operation of(Call call) {
+    if (!TARGET.matcher(call.target()).matches()) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "The target must be a valid URI of at most 1024 bytes. Percent-encode the address."));
+    }
     if (call.isGet()) {
       return () -> call.route() == Route.CLUSTER_EVENTS ? events(call) : read(call);
     }
@@ -93,7 +101,7 @@ public final class ClusterManagement {
   }
 
   private CompletionStage<HttpResponse> read(Call call) {
-    Uri uri = call.request().getUri();
+    Uri uri = Uri.create(call.target());
     // The library sees the normalized path, in which ".." could lead to another endpoint.
     if (!uri.path().startsWith(call.route().path().replaceFirst("<.*", ""))) {
       return CompletableFuture.completedFuture(
@@ -125,7 +133,7 @@ public final class ClusterManagement {
             .entity()
             .getDataBytes()
             .keepAlive(context.heartbeatInterval(), () -> HEARTBEAT)
-            .via(shutdown.flow());
+            .via(context.endOfStreams().flow());
     return StreamedReply.chunked(
             reply.entity().getContentType(),
             context.budgets().watches().holdDuring(events, Charge.IDLE_WATCH_BYTES))
@@ -140,7 +148,17 @@ public final class ClusterManagement {
             () ->
                 Directives.formFieldMultiMap(
                     fields -> Directives.completeWithFuture(execute(fields, removal)))),
-        HttpRequest.PUT("/").withEntity(call.request().entity().getContentType(), form.bytes()));
+        HttpRequest.PUT("/").withEntity(typeOfForm(call), form.bytes()));
+  }
+
+  private static ContentType typeOfForm(Call call) {
+    String type = call.header("Content-Type").orElse("");
+    if (FORM_TYPE.matcher(type).matches()) {
+      return ContentTypes.parse(type);
+    }
+    return call.mediaType().equals("application/x-www-form-urlencoded")
+        ? ContentTypes.APPLICATION_X_WWW_FORM_URLENCODED
+        : Replies.BYTES;
   }
 
   private static CompletionStage<HttpResponse> execute(

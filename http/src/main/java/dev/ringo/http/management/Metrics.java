@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -196,17 +197,15 @@ public final class Metrics {
           gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
           stats -> stats.disk().diskError().isPresent() ? 1 : 0);
 
-  /**
-   * Creates the metrics of a gateway.
-   *
-   * @param connections returns the number of open connections
-   */
+  /** The connections of a gateway: their number, their buffers in bytes, and those it has shed. */
+  public record Load(IntSupplier open, LongSupplier buffered, long bufferLimit, LongAdder shed) {}
+
   public Metrics(
       RingoClient client,
       Budgets budgets,
       LoadTotals totals,
       BucketMetrics buckets,
-      IntSupplier connections) {
+      Load connections) {
     this.client = client;
     this.buckets = buckets;
     counter("ringo_puts", "Values that were stored through this node", totals.puts());
@@ -219,7 +218,7 @@ public final class Metrics {
     GaugeWithCallback.builder()
         .name("ringo_http_connections")
         .help("Open connections of the gateway")
-        .callback(gauge -> gauge.call(connections.getAsInt()))
+        .callback(gauge -> gauge.call(connections.open().getAsInt()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("ringo_cluster_store_slow")
@@ -227,15 +226,22 @@ public final class Metrics {
         .labelNames("node")
         .callback(gauge -> slowStores.forEach(node -> gauge.call(1, node.toString())))
         .register(registry);
+    counter("ringo_http_connections_shed", "Connections closed to make room", connections.shed());
     Map<String, ByteBudget> buffers =
         Map.of(
             "uploads", budgets.uploads(), "replies", budgets.replies(), "blocks", budgets.blocks());
-    buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::used);
+    buffered(
+        "ringo_http_buffered_bytes",
+        "Bytes of values in flight",
+        buffers,
+        ByteBudget::used,
+        connections.buffered());
     buffered(
         "ringo_http_buffered_limit_bytes",
         "Maximum bytes of values in flight",
         buffers,
-        ByteBudget::limit);
+        ByteBudget::limit,
+        connections::bufferLimit);
   }
 
   /** Adds the metric of an access log. */
@@ -254,13 +260,17 @@ public final class Metrics {
       String name,
       String help,
       Map<String, ByteBudget> buffers,
-      ToDoubleFunction<ByteBudget> bytes) {
+      ToDoubleFunction<ByteBudget> bytes,
+      LongSupplier ofConnections) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
         .labelNames("buffer")
         .callback(
-            gauge -> buffers.forEach((label, of) -> gauge.call(bytes.applyAsDouble(of), label)))
+            gauge -> {
+              buffers.forEach((label, of) -> gauge.call(bytes.applyAsDouble(of), label));
+              gauge.call((double) ofConnections.getAsLong(), "connections");
+            })
         .register(registry);
   }
 

@@ -48,7 +48,7 @@ final class ConnectionsTest {
       List<Wire> served = List.of(open(gateway), open(gateway), open(gateway));
       served.forEach(wire -> assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200));
       Wire over = open(gateway);
-      Reply refused = over.get("/mon/ring/nodes");
+      Reply refused = over.get("/mon/data/d/k");
       assertThat(refused.status()).isEqualTo(503);
       assertThat(refused.text()).startsWith("{\"code\":\"too-many-connections\"").contains("3");
       assertThat(refused.header("retry-after")).contains("1");
@@ -56,45 +56,106 @@ final class ConnectionsTest {
       assertThat(over.isClosed()).isTrue();
       served.forEach(wire -> assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200));
       served.get(0).close();
-      gateway.eventually(() -> assertThat(gateway.get("/mon/ring/nodes").status()).isEqualTo(200));
+      gateway.eventually(() -> assertThat(gateway.get("/mon/data/d/k").status()).isEqualTo(200));
     }
   }
 
   @Test
-  void aNodeAtItsLimitStillSaysThatItIsAlive() {
+  void probesAndOperatorsGetThroughAtTheLimit() {
     try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
-      assertThat(open(gateway).get("/alive").status()).isEqualTo(200);
-      Wire probe = open(gateway);
-      assertThat(probe.get("/alive").status()).isEqualTo(200);
-      assertThat(probe.isClosed()).isTrue();
+      assertThat(open(gateway).get("/mon/data/d/k").status()).isEqualTo(200);
+
+      for (String path : List.of("/alive", "/ready", "/mon/ring/health", "/mon/ring/nodes")) {
+        assertThat(gateway.get(path).status()).as(path).isEqualTo(200);
+      }
+      assertThat(gateway.get("/mon/data/d/k").status()).isEqualTo(503);
     }
   }
 
   @Test
-  void anIdleConnectionOverTheLimitIsClosed() {
-    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
-      assertThat(open(gateway).get("/mon/ring/nodes").status()).isEqualTo(200);
-      assertThat(open(gateway).isClosed()).isTrue();
+  void connectionsThatNeverAuthenticatedMakeRoom() {
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 2")) {
+      Wire established = open(gateway);
+      assertThat(established.get("/mon/data/d/k").status()).isEqualTo(200);
+      Wire oldest = open(gateway);
+      assertThat(oldest.get("/alive").status()).isEqualTo(200);
+
+      for (int i = 0; i < 200; i++) {
+        open(gateway);
+      }
+
+      assertThat(oldest.isClosed()).isTrue();
+      assertThat(gateway.get("/mon/data/d/k").status()).isEqualTo(200);
+      assertThat(established.get("/mon/data/d/k").status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void aHeadHasADeadlineAlthoughItMakesProgress() {
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.head-timeout = 300ms")) {
+      Wire idle = open(gateway);
+      assertThat(idle.get("/alive").status()).isEqualTo(200);
+      Wire slow = open(gateway);
+      slow.send("GET /alive HTTP/1.1\r\nX: ".getBytes(US_ASCII));
+
+      gateway.eventually(
+          () -> {
+            if (!slow.hasReply()) {
+              slow.send(new byte[] {'x'});
+            }
+            assertThat(slow.hasReply()).isTrue();
+          });
+
+      Reply late = slow.read();
+      assertThat(late.status()).isEqualTo(408);
+      assertThat(late.text()).contains("ringo.http.head-timeout");
+      assertThat(slow.isClosed()).isTrue();
+      assertThat(idle.get("/alive").status()).isEqualTo(200);
     }
   }
 
   @Test
   void unterminatedHeadsStayWithinTheirMemoryBudget() {
     byte[] begun =
-        ("GET /alive HTTP/1.1\r\nHost: test\r\nX: " + "x".repeat(30_000)).getBytes(US_ASCII);
-    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 8");
-        Wire one = gateway.connect();
-        Wire other = gateway.connect()) {
-      one.send(begun);
-      other.send(begun);
-      gateway.eventually(() -> assertThat(one.hasReply() || other.hasReply()).isTrue());
-      Wire refused = one.hasReply() ? one : other;
-      Reply busy = refused.read();
-      assertThat(busy.status()).isEqualTo(503);
-      assertThat(busy.header("ringo-result")).contains("not-stored");
-      Wire held = refused == one ? other : one;
-      held.send("\r\n\r\n".getBytes(US_ASCII));
-      assertThat(held.read().status()).isEqualTo(200);
+        ("GET /alive HTTP/1.1\r\nHost: test\r\n" + ("X: " + "x".repeat(30_000) + "\r\n").repeat(4))
+            .getBytes(US_ASCII);
+    try (RunningGateway gateway =
+        RunningGateway.with("ringo.http { max-buffer-bytes = 4 MiB, head-timeout = 10 m }")) {
+      for (int i = 0; i < 40; i++) {
+        open(gateway).send(begun);
+      }
+
+      gateway.eventually(() -> assertThat(gateway.connections().shed.sum()).isGreaterThan(20));
+      assertThat(gateway.connections().bufferedBytes()).isLessThanOrEqualTo(4 << 20);
+      Wire last = open(gateway);
+      last.send(begun);
+      last.send("\r\n".getBytes(US_ASCII));
+      assertThat(last.read().status()).isEqualTo(200);
+      closeAll();
+      gateway.eventually(() -> assertThat(gateway.connections().bufferedBytes()).isZero());
+    }
+  }
+
+  @Test
+  void aPipelinedRequestWaitsUntilTheClientHasTakenTheLastReply() {
+    try (RunningGateway gateway =
+        RunningGateway.with("ringo.http.server.socket-options.so-send-buffer-size = 8 KiB")) {
+      gateway.post("/mon/data/D?create", "");
+      gateway.on(wire -> wire.post("/mon/data/D/K", new byte[120_000]));
+      Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
+      open.add(slow);
+
+      slow.send("GET /mon/data/D/K HTTP/1.1\r\nHost: test\r\n\r\n".repeat(50).getBytes(US_ASCII));
+      slow.endOutput();
+
+      gateway.eventually(
+          () -> assertThat(gateway.connections().bufferedBytes()).isGreaterThan(50_000));
+      gateway.pagesOnceStable();
+      assertThat(gateway.ringo.gets).hasValue(1);
+      for (int i = 0; i < 50; i++) {
+        assertThat(slow.read().bytes()).hasSize("120000 ok ".length() + 120_000);
+      }
+      assertThat(slow.isClosed()).isTrue();
     }
   }
 

@@ -1,18 +1,17 @@
 package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -94,8 +93,7 @@ final class EncryptedConnectionsTest {
     socket
         .getOutputStream()
         .write(
-            "GET /mon/ring/nodes HTTP/1.1\r\nHost: test\r\n\r\n"
-                .getBytes(StandardCharsets.US_ASCII));
+            "GET /mon/data/d/k HTTP/1.1\r\nHost: test\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
   }
 
@@ -109,7 +107,7 @@ final class EncryptedConnectionsTest {
   }
 
   @Test
-  void aRefusedConnectionEndsWithItsReplyAndIdleOnesLeaveNoCapacityForMore() throws Exception {
+  void aRefusedConnectionEndsWithItsReplyAndIdleOnesDisplaceEachOther() throws Exception {
     try (RunningGateway gateway =
         RunningGateway.encrypted(this::engine, "ringo.http.max-connections = 2")) {
       assertThat(get(connect(gateway, TIMEOUT_MILLIS))).isEqualTo("HTTP/1.1 200");
@@ -118,13 +116,19 @@ final class EncryptedConnectionsTest {
       assertThat(get(refused)).isEqualTo("HTTP/1.1 503");
       assertThat(new String(refused.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
           .contains("Connection: close", "too-many-connections");
-      assertThatThrownBy(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  connect(gateway, 1_000);
-                }
-              })
-          .isInstanceOf(SocketTimeoutException.class);
+      for (int i = 0; i < 40; i++) {
+        connect(gateway, TIMEOUT_MILLIS);
+      }
+      gateway.eventually(() -> assertThat(gateway.connections().count()).isEqualTo(18));
+
+      long buffered = gateway.connections().bufferedBytes();
+      Socket raw = new Socket(gateway.address().getAddress(), gateway.address().getPort());
+      open.add(raw);
+      // A handshake record of 16 KiB, of which the last bytes never come.
+      raw.getOutputStream().write(Arrays.copyOf(new byte[] {22, 3, 3, 64, 0, 1}, 16_000));
+      gateway.eventually(
+          () -> assertThat(gateway.connections().bufferedBytes()).isGreaterThan(buffered + 16_000));
+
       gateway.eventually(() -> assertThat(getAfterClosing(gateway)).isEqualTo("HTTP/1.1 200"));
     }
   }

@@ -29,26 +29,38 @@ final class FramingTest {
     return latin1.getBytes(ISO_8859_1);
   }
 
-  /** Reads pieces as a connection does, and returns the bytes that pass. */
+  /** Reads pieces as a connection does, and returns the bytes up to the last complete line. */
   private static String passed(Framing framing, List<byte[]> pieces) {
-    ByteArrayOutputStream passed = new ByteArrayOutputStream();
-    ByteArrayOutputStream held = new ByteArrayOutputStream();
+    ByteArrayOutputStream read = new ByteArrayOutputStream();
     for (byte[] piece : pieces) {
-      int count = framing.read(piece);
-      if (count > 0) {
-        passed.writeBytes(held.toByteArray());
-        held.reset();
+      int offset = 0;
+      while (offset < piece.length && framing.fault().isEmpty()) {
+        offset = framing.read(piece, offset, new Parts());
       }
-      passed.write(piece, 0, count);
-      held.write(piece, count, piece.length - count);
+      read.write(piece, 0, offset);
     }
-    return passed.toString(ISO_8859_1);
+    return read.toString(ISO_8859_1).substring(0, read.size() - framing.incompleteBytes());
   }
 
   private static Framing read(String latin1) {
     Framing framing = new Framing();
-    framing.read(bytes(latin1));
+    passed(framing, List.of(bytes(latin1)));
     return framing;
+  }
+
+  private static final class Parts implements Framing.Listener {
+    final List<RawHead> heads = new ArrayList<>();
+
+    @Override
+    public void onHead(RawHead head) {
+      heads.add(head);
+    }
+
+    @Override
+    public void onData(int from, int to, boolean isChunked) {}
+
+    @Override
+    public void onChunkedBodyEnd() {}
   }
 
   @Provide
@@ -76,6 +88,7 @@ final class FramingTest {
     Arbitrary<String> begin =
         Arbitraries.of(
             "POST /mon/data/D/K HTTP/1.1\r\n" + HOST,
+            "PUT * HTTP/1.1\r\nX: caf\u00e9\r\nY: \u00f0y\r\n",
             "PUT * HTTP/1.1\r\nX-Y:\r\nZ: \u00e9 :\r\n",
             "PUT * HTTP/1.1\r\nX: \u00e9a\r\nY: \u00c3\u00a9\r\nZ: \u00f0\u009f\u0098\u0080\r\n");
     return Combinators.combine(begin, Arbitraries.oneOf(Arbitraries.of("\r\n"), fixed, chunked))
@@ -102,12 +115,12 @@ final class FramingTest {
   @Property
   void theNextRequestBeginsAfterTheLastByteOfABody(@ForAll("requests") String request) {
     Framing behind = read(request);
-    behind.read(new byte[] {0});
+    passed(behind, List.of(new byte[] {0}));
     assertThat(behind.fault()).contains(Fault.REQUEST_LINE);
     assertThat(behind.isInBody()).isFalse();
     Framing before = read(request.substring(0, request.length() - 1));
     assertThat(before.fault()).isEmpty();
-    before.read(bytes(request.substring(request.length() - 1)));
+    passed(before, List.of(bytes(request.substring(request.length() - 1))));
     assertThat(before.fault()).isEmpty();
   }
 
@@ -124,9 +137,7 @@ final class FramingTest {
     "HOST: y, HOST",
     "Content-Length : 4, HEADER",
     "'Content-Length: 4\nX: y', LINE_END",
-    "'X: y\rContent-Length: 4', HEADER",
-    "'X: caf\u00e9\r\nContent-Length: 4', HEADER",
-    "'X: \u00f0y\r\nContent-Length: 4', HEADER"
+    "'X: y\rContent-Length: 4', HEADER"
   })
   void anAmbiguousHeadIsAFault(String headers, Fault fault) {
     String good = REQUEST.repeat(2);
@@ -158,13 +169,38 @@ final class FramingTest {
   }
 
   @Test
+  void pipelinedRequestsAreReadOneAtATime() {
+    Parts parts = new Parts();
+
+    assertThat(new Framing().read(bytes(REQUEST.repeat(1000)), 0, parts))
+        .isEqualTo(REQUEST.length());
+    assertThat(parts.heads).extracting(RawHead::text).containsExactly(REQUEST);
+  }
+
+  @Test
+  void akkaHttpSeesNoTextOfTheClient() {
+    Parts parts = new Parts();
+    String head =
+        "POST /secret HTTP/1.0\r\nHost: secret\r\nAccept-Charset: secret\r\nExpect: secret\r\n"
+            + "Connection: secret, Keep-Alive\r\nContent-Length: 007\r\n\r\n";
+
+    new Framing().read(bytes(head), 0, parts);
+
+    assertThat(parts.heads.get(0).substitute(true).utf8String())
+        .isEqualTo(
+            "PUT / HTTP/1.0\r\nHost: ringo\r\nContent-Length: 7\r\nConnection: keep-alive\r\n\r\n");
+  }
+
+  @Test
   void aHeadWithoutAnEndIsTooLong() {
-    Framing framing = new Framing();
-    framing.read(bytes("GET / HTTP/1.1\r\n"));
+    Framing framing = read("GET / HTTP/1.1\r\n");
     byte[] some = bytes("X: " + "y".repeat(1000) + "\r\n");
+    Parts parts = new Parts();
     for (int i = 0; i < 1000 && framing.fault().isEmpty(); i++) {
-      assertThat(framing.read(some)).isZero();
+      framing.read(some, 0, parts);
     }
+
+    assertThat(parts.heads).isEmpty();
     assertThat(framing.fault()).contains(Fault.TOO_LONG);
   }
 }

@@ -28,10 +28,17 @@ final class GatewaySettingsTest {
     assertThat(settings.timeouts().get()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.timeouts().max()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.server().getBacklog()).isEqualTo(4096);
-    assertThat(settings.server().getMaxConnections())
-        .isEqualTo(
-            settings.maxConnections()
-                + Math.min(GatewaySettings.MAX_REFUSED_CONNECTIONS, settings.maxConnections()));
+    assertThat(settings.headTimeout()).isEqualTo(Duration.ofSeconds(20));
+    assertThat(settings.connections().total())
+        .isEqualTo(settings.maxConnections() + Math.min(1024, settings.maxConnections()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"256, 35", "1024, 142", "2048, 284", "4096, 569", "65536, 20821"})
+  void aLowLimitOnOpenFilesLeavesRoomForConnections(int files, int expected) {
+    assertThat(GatewaySettings.connectionsFor(files, files / 3)).isEqualTo(expected);
+    int sockets = new Connections.Limits(expected, 0).total();
+    assertThat(sockets + expected + files / 3).isLessThan(files);
   }
 
   @Test
@@ -78,6 +85,8 @@ final class GatewaySettingsTest {
     "ringo.http.max-upload-bytes, 0",
     "ringo.http.max-reply-bytes, 101%",
     "ringo.http.drain-limit, -1",
+    "ringo.http.head-timeout, 0",
+    "ringo.http.max-buffer-bytes, 0",
     "ringo.http.body-timeout, 0",
     "ringo.http.timeout.put, 0",
     "ringo.http.timeout.max, -1s",

@@ -102,8 +102,8 @@ final class LoggedRequestsTest {
     try (RunningGateway small =
             RunningGateway.with(logTo("small") + ", ringo.http.max-connections = 1");
         Wire first = small.connect()) {
-      first.get("/alive");
-      small.get("/mon/data");
+      first.get("/mon/data/d/k");
+      small.get("/mon/data/d/k");
       assertThat(awaitLine(directory.resolve("small"), "status:503", small::eventually))
           .contains("error:too-many-connections");
     }

@@ -54,6 +54,7 @@ final class MalformedRequests {
     add("GET");
     add("\r\nGET / HTTP/1.1");
     add("M".repeat(100) + " / HTTP/1.1");
+    all.add("HEAD / HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbody");
     add("CONNECT example.com:443 HTTP/1.1");
   }
 
@@ -69,6 +70,11 @@ final class MalformedRequests {
             "",
             " ",
             "/a b",
+            "/a#b",
+            "/\u00e9",
+            "/%",
+            "/?a=%4",
+            "/?" + "a&".repeat(300),
             "/a\tb",
             "/ ",
             " /",
@@ -119,10 +125,6 @@ final class MalformedRequests {
             "X: y\nZ: z",
             "X: y\r\r",
             "X: y\n",
-            "X: y\u00e9",
-            "X: y\u00e9\r\nContent-Length: 4",
-            "X: \u00f6",
-            "X: y\u00f6z",
             "Host: y",
             "Host : y",
             "Host: x, y"),
@@ -236,7 +238,6 @@ final class MalformedRequests {
             "X: y\nZ: z",
             "X: \u0000",
             "X: y\rz",
-            "X: y\u00e9",
             "Content-Length: 2",
             "Transfer-Encoding: chunked",
             "X: y\r\n".repeat(500) + "X: y"),

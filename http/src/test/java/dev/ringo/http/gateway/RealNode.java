@@ -133,6 +133,14 @@ final class RealNode implements AutoCloseable {
     return Tokens.get(system).first().toCompletableFuture().join();
   }
 
+  Connections connections() {
+    return gateway.connections();
+  }
+
+  InetSocketAddress address() {
+    return gateway.address();
+  }
+
   InetSocketAddress s3Address() {
     return gateway.s3Address().orElseThrow();
   }

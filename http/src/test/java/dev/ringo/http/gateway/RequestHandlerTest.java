@@ -29,6 +29,17 @@ final class RequestHandlerTest {
   private static final ActorTestKit TEST_KIT =
       ActorTestKit.create("requests", ConfigFactory.empty());
 
+  private static final PortHandler.Client ADMITTED =
+      new PortHandler.Client() {
+        @Override
+        public boolean admit(String token) {
+          return true;
+        }
+
+        @Override
+        public void closeAfterReply() {}
+      };
+
   private final FakeRingo ringo = new FakeRingo();
   private final RequestHandler handler = handler();
 
@@ -46,13 +57,13 @@ final class RequestHandlerTest {
         Tokens.get(RealNode.shared().system),
         settings,
         HostNames.ANY,
-        () -> 0,
+        new Connections(settings.connections()),
         new CompletableFuture<>());
   }
 
   private int get(String target) {
     HttpRequest request = HttpRequest.create().addHeader(RawRequestURI.create(target));
-    return handler.handle(request).toCompletableFuture().join().status().intValue();
+    return handler.handle(request, ADMITTED).toCompletableFuture().join().status().intValue();
   }
 
   @Property

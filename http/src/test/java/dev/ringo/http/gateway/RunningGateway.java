@@ -65,6 +65,10 @@ final class RunningGateway implements AutoCloseable {
     return gateway.address();
   }
 
+  Connections connections() {
+    return gateway.connections();
+  }
+
   Wire connect() {
     return new Wire(address());
   }

@@ -2,6 +2,7 @@ package dev.ringo.http.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.linesOf;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -18,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -47,6 +49,7 @@ final class S3PortTest {
             """
         include "ringo-disk.conf"
         ringo.journal.directory = "%s"
+        ringo.http { watch-memory = 512 KiB, heartbeat-interval = 500 ms }
         ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
         ringo.http { access-log = "%s", access-log-keys = on, trusted-proxies = ["127.0.0.0/8"] }
         """
@@ -156,6 +159,78 @@ final class S3PortTest {
                     node, key("guest", "read=other").sign(Mode.PRESIGNED, "GET", "/bucket/k", ""))))
         .contains(",token:guest,", "error:AccessDenied")
         .doesNotContainPattern("[0-9a-f]{64}");
+  }
+
+  @Test
+  void theAccessLogNamesWhatTheOperationUsed() {
+    String bridge = "Ringo-Command: s3";
+    assertThat(logged(node.send("PUT", "/mon/s3/bucket%2Fhidden/key", "v", BEARER, bridge)))
+        .contains("bucket:bucket,key:hidden/key,status:200");
+    assertThat(logged(node.send("GET", "http://mon/mon/s3/bucket/none", "", BEARER, bridge)))
+        .contains("bucket:bucket,key:none,");
+    String source = "x-amz-copy-source: bucket/hidden/key";
+    assertThat(logged(node.send("PUT", "/mon/s3/bucket/bridged", "", BEARER, bridge, source)))
+        .contains("key:bridged,source_bucket:bucket,source_key:hidden/key,");
+    assertThat(logged(send(node, ADMIN.sign(Mode.HASHED, "GET", "/bucket/bridged", "", source))))
+        .doesNotContain("source");
+    assertThat(logged(node.send("GET", "/mon/domains/domain?name=bucket", "", BEARER)))
+        .contains("bucket:bucket,");
+  }
+
+  @Test
+  void theAccessLogHasShortLines() {
+    String name = "%01".repeat(10_000);
+    String target = "/" + name + "/" + name + "?versionId=" + name;
+    assertThat(logged(send(new SdkSigner("any", "any"), "GET", target)))
+        .contains("%01*,key:%01")
+        .hasSizeLessThan(1500);
+
+    StringBuilder batch = new StringBuilder("<Delete>");
+    for (int i = 0; i < 100; i++) {
+      batch.append("<Object><Key>").append("k".repeat(1000)).append(i).append("</Key></Object>");
+    }
+    String id = "X-Request-Id: spread";
+    send(node, ADMIN.sign(Mode.HASHED, "POST", "/bucket?delete", batch + "</Delete>", id));
+    node.eventually(
+        () -> {
+          List<String> lines =
+              linesOf(directory.resolve("access.log").toFile()).stream()
+                  .filter(line -> line.contains("spread"))
+                  .toList();
+          assertThat(lines).allSatisfy(line -> assertThat(line).hasSizeLessThan(10_000));
+          assertThat(String.join("", lines).split("\"key\":", -1)).hasSize(101);
+        });
+  }
+
+  @Test
+  void aTokenLeavesStreamsToOthers() throws IOException {
+    node.send("POST", "/mon/data/shared?create", "", BEARER);
+    String greedy =
+        new ObjectMapper()
+            .readTree(node.send("POST", "/mon/tokens/greedy?read=shared", "", BEARER).text())
+            .get("token")
+            .asText();
+    List<Wire> streams = new ArrayList<>();
+    try {
+      int status = 200;
+      while (status == 200) {
+        streams.add(node.connect());
+        status = follow(streams.get(streams.size() - 1), "Authorization: Bearer " + greedy);
+      }
+      assertThat(status).isEqualTo(503);
+      assertThat(streams).hasSize(12 + 1);
+
+      streams.add(node.connect());
+      assertThat(follow(streams.get(streams.size() - 1), BEARER)).isEqualTo(200);
+    } finally {
+      streams.forEach(Wire::reset);
+    }
+    node.eventually(() -> assertThat(node.budgets.watches().used()).isZero());
+  }
+
+  private static int follow(Wire wire, String token) {
+    wire.head("GET", "/mon/data/shared?follow", token);
+    return wire.readHead().status();
   }
 
   @Test

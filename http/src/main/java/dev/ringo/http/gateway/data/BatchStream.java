@@ -104,7 +104,7 @@ final class BatchStream {
         .mapAsync(PUTS_IN_FLIGHT, item -> itemResult(item.first(), item.second()))
         .map(this::line)
         .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))))
-        .via(new ChargedReply<>(charge));
+        .via(new ChargedReply<>(charge, 0));
   }
 
   /** Returns the items that a part completes, and charges for them and for an incomplete one. */

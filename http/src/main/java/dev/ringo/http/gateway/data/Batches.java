@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.GatewayContext;
@@ -34,17 +35,18 @@ record Batches(GatewayContext context, Uploads uploads) {
    * @param summaryOnly whether the reply is one line for the whole batch
    */
   CompletionStage<HttpResponse> put(
-      HttpRequest request,
+      Call call,
       DomainName domain,
       PutOptions options,
       Optional<String> idempotencyKey,
       boolean summaryOnly) {
-    String type = request.entity().getContentType().mediaType().toString();
+    HttpRequest request = call.request();
+    String type = call.mediaType();
     int maxValue = (int) Math.min(MAX_VALUE, context.client().limits().max());
     BatchBody items;
     if (type.equals("application/json") || type.equals("application/x-ndjson")) {
       items = new LineItems(maxValue, context.bodies().drain());
-    } else if (type.equals("application/octet-stream") || type.equals("none/none")) {
+    } else if (type.equals("application/octet-stream") || type.isEmpty()) {
       items = new PrefixedItems(maxValue, context.bodies().drain());
     } else {
       return refuse(

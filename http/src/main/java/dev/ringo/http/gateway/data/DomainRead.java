@@ -121,7 +121,7 @@ final class DomainRead {
     Position begin = new Position(0, query.scan().from(), System.nanoTime());
     Source<ByteString, NotUsed> pieces =
         Page.from(() -> CompletableFuture.completedFuture(page(charged(first), begin)))
-            .via(new ChargedReply<>(charge));
+            .via(new ChargedReply<>(charge, 0));
     return StreamedReply.chunked(query.format().contentType(), budget.holdDuring(pieces, bytes));
   }
 

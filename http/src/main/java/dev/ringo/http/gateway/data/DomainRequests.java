@@ -294,7 +294,7 @@ public final class DomainRequests {
     PutOptions options = putOptions(call);
     Optional<String> key = idempotencyKey(call, ITEM_SUFFIX_BYTES);
     boolean summaryOnly = call.parameters().flag("summary");
-    return () -> batches.put(call.request(), domain, options, key, summaryOnly);
+    return () -> batches.put(call, domain, options, key, summaryOnly);
   }
 
   private Operation get(Call call, DomainName domain, byte[] key) {

@@ -27,7 +27,7 @@ final class MetadataHeaders {
   private static final String DISPOSITION = "Content-Disposition";
   private static final String USER_PREFIX = "Ringo-Meta-";
 
-  /** The types that clients and Akka HTTP fill in if the user names none. */
+  /** The types that clients fill in if the user names none. */
   private static final Set<String> DEFAULT_TYPES =
       Set.of("", "none/none", "application/octet-stream", "application/x-www-form-urlencoded");
 
@@ -57,9 +57,7 @@ final class MetadataHeaders {
   }
 
   private static Optional<String> typeOf(Call put) {
-    // The header is left in the request only if Akka HTTP cannot parse it.
-    String type = put.header(TYPE).orElseGet(put.request().entity().getContentType()::toString);
-    return DEFAULT_TYPES.contains(type.split(";", 2)[0]) ? Optional.empty() : Optional.of(type);
+    return DEFAULT_TYPES.contains(put.mediaType()) ? Optional.empty() : put.header(TYPE);
   }
 
   private static Map<String, String> userOf(Call put) {

@@ -1,13 +1,10 @@
 package dev.ringo.http.gateway.data;
 
-import akka.Done;
 import akka.NotUsed;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.pf.PFBuilder;
-import akka.stream.KillSwitches;
-import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.client.Table;
@@ -36,15 +33,12 @@ final class TableStreams {
   private final Budgets budgets;
   private final long charge;
   private final LineLists lists;
-  private final SharedKillSwitch stop = KillSwitches.shared("table-watches");
 
   TableStreams(GatewayContext context) {
     this.context = context;
     this.budgets = context.budgets();
     this.charge = DomainRead.chargeOf(context.client().limits());
     this.lists = LineLists.ofTables(context);
-    CompletionStage<Done> stopping = context.stopping();
-    stopping.thenRun(stop::shutdown);
   }
 
   /** Watches a table. Even without changes there is a first event, with which the reply begins. */
@@ -86,7 +80,7 @@ final class TableStreams {
     Source<ByteString, NotUsed> pieces =
         events
             .via(new ChargedChanges(budgets.replies(), charge))
-            .via(stop.flow())
+            .via(context.endOfStreams().flow())
             .concat(Source.single(TableEvents.failed(Failures.SHUTTING_DOWN)))
             .recover(
                 new PFBuilder<Throwable, ByteString>()

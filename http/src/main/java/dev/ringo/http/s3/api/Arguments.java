@@ -21,7 +21,7 @@ final class Arguments {
   /** Maximum size of a configuration or tag set in a request body, in bytes. */
   static final int MAX_DOCUMENT_BYTES = 64 * 1024;
 
-  private static final int MAX_KEY_BYTES = 1024;
+  static final int MAX_KEY_BYTES = 1024;
   private static final Pattern COUNT = Pattern.compile("[0-9]{1,10}");
 
   private Arguments() {}

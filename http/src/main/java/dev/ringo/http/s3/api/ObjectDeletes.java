@@ -10,6 +10,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.AccessRecord;
+import dev.ringo.http.exchange.Excerpt;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
@@ -62,7 +63,9 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
   private record Failed(Target target, S3Exception cause) implements Outcome {
     @Override
     public void write(XmlWriter xml) {
-      xml.start("Error").add("Key", target.key()).add("VersionId", target.version());
+      // Only what cannot be valid is shortened.
+      xml.start("Error").add("Key", Excerpt.of(target.key(), Arguments.MAX_KEY_BYTES));
+      xml.add("VersionId", target.version().map(id -> Excerpt.of(id, Arguments.MAX_KEY_BYTES)));
       xml.add("Code", cause.error().code()).add("Message", cause.getMessage()).end();
     }
   }

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.http.exchange.AccessRecord;
+import dev.ringo.http.exchange.Excerpt;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.s3.xml.XmlWriter;
@@ -30,7 +31,7 @@ public final class S3Exception extends RuntimeException {
   private final transient List<HttpHeader> headers;
 
   S3Exception(S3Error error, String message, List<HttpHeader> headers) {
-    super(message, null, false, false);
+    super(Excerpt.ofMessage(message), null, false, false);
     this.error = error;
     this.headers = headers;
   }

@@ -46,7 +46,6 @@ public final class FormUpload {
               + "|x-amz-(acl|storage-class|tagging|(checksum-|grant-|meta-|object-lock-|server-side-encryption).*)");
 
   private final GatewayContext context;
-  private final Uploads uploads;
   private final RequestHead head;
   private final String bucket;
   private final FormReader reader;
@@ -60,12 +59,11 @@ public final class FormUpload {
   /** Begins to read a form, so {@link #close} must follow. */
   public FormUpload(GatewayContext context, HttpRequest request, RequestHead head, String bucket) {
     this.context = context;
-    this.uploads = new Uploads(context);
     this.head = head;
     this.bucket = bucket;
     this.reader =
         new FormReader(
-            uploads.stream(request),
+            new Uploads(context).stream(request),
             head.header("content-type").orElseThrow(),
             context.materializer());
   }
@@ -107,7 +105,7 @@ public final class FormUpload {
    *
    * @param meter see {@link StreamedBody#METER}
    */
-  public S3Request toPut(Caller caller, LongConsumer meter) {
+  public S3Request toPut(Caller caller, Uploads uploads, LongConsumer meter) {
     String key = policy.required("key");
     FormPolicy.Lengths lengths = policy.check();
     Map<String, String> headers = new HashMap<>(fields);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
 import dev.ringo.http.s3.exchange.S3Body;
@@ -146,10 +147,7 @@ public record RequestHead(
 
   /** Returns the Host header in lower case, without a port or a trailing dot. */
   public String hostName() {
-    String host = headers.getOrDefault("host", "").toLowerCase(Locale.ROOT);
-    int colon = host.lastIndexOf(':');
-    String name = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
-    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+    return HostNames.nameIn(headers.getOrDefault("host", ""));
   }
 
   /** Returns the longest of the names that the host equals or is a subdomain of. */

@@ -34,6 +34,10 @@ public final class SignatureV4 implements Signature {
   static final Duration MAX_SKEW = Duration.ofMinutes(15);
   public static final Duration MAX_VALIDITY = Duration.ofDays(7);
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
+
+  /** Verified scopes are cached. */
+  private static final int MAX_SCOPE_CHARS = 128;
+
   private static final String SCOPE_END = "/s3/aws4_request";
 
   private final RequestHead head;
@@ -68,6 +72,7 @@ public final class SignatureV4 implements Signature {
     int region = credential.lastIndexOf('/', credential.length() - SCOPE_END.length() - 1);
     int day = credential.lastIndexOf('/', region - 1);
     if (!credential.endsWith(SCOPE_END)
+        || credential.length() - region > MAX_SCOPE_CHARS
         || day < 0
         || !timestamp.startsWith(credential.substring(day + 1, region) + "T")) {
       throw malformed(

@@ -1,0 +1,58 @@
+package dev.ringo.http.gateway;
+
+import java.util.Optional;
+
+/**
+ * What the stages of one connection tell each other past Akka HTTP, so that it has one request and
+ * one reply in memory at a time. Not thread-safe: the stages are fused.
+ */
+final class Turns {
+
+  private RawHead head;
+  private Optional<Framing.Fault> fault = Optional.empty();
+  private boolean isReplyUnwritten;
+  private Runnable whenWritten;
+
+  /** Keeps the head of the request that goes to the parser next. */
+  void putHead(RawHead next) {
+    if (head != null) {
+      throw new IllegalStateException("Akka HTTP has skipped a request");
+    }
+    head = next;
+  }
+
+  RawHead takeHead() {
+    RawHead taken = head;
+    head = null;
+    return taken;
+  }
+
+  /** Records why the next head is {@link RawHead#UNREADABLE}. */
+  void setFault(Framing.Fault cause) {
+    fault = Optional.of(cause);
+  }
+
+  Optional<Framing.Fault> fault() {
+    return fault;
+  }
+
+  /** Called for a new reply, and for each of its pieces. */
+  void onOutput() {
+    isReplyUnwritten = true;
+  }
+
+  /** Called when the socket has taken some output, and has room for more. */
+  void onWritten() {
+    isReplyUnwritten = false;
+    if (whenWritten != null) {
+      whenWritten.run();
+      whenWritten = null;
+    }
+  }
+
+  /** Whether the last reply is still waiting for the client. If so, the action runs later. */
+  boolean awaitsClient(Runnable action) {
+    whenWritten = isReplyUnwritten ? action : null;
+    return isReplyUnwritten;
+  }
+}
