@@ -77,6 +77,7 @@
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <!-- 1.10 prints a notice of its own into every test log. -->
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>

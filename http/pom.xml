@@ -258,4 +258,19 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For scripts/fuzz. The tests replay the corpus without Jazzer. -->
+      <id>fuzz</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
