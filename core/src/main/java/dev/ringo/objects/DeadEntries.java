@@ -1,11 +1,8 @@
 package dev.ringo.objects;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.Frame;
 import dev.ringo.format.file.MetadataCodec;
 import java.util.Collection;
 import java.util.HashMap;
@@ -60,19 +57,15 @@ public final class DeadEntries {
   }
 
   /**
-   * Whether the current entry of a scan is a tombstone or a manifest, the kinds that can outlast
-   * their objects. Every put passes here, so most are ruled out without parsing their metadata.
+   * Whether the current entry of a scan records a deletion. Every put passes here, so most are
+   * ruled out without parsing their metadata.
    */
   public static boolean isBookkeeping(EntryScan scan) {
-    Predicate<Frame> mayMatch =
-        metadata ->
-            scan.frame().valueLength() == 0
-                || new String(metadata.value(), ISO_8859_1).contains(EntryKind.MANIFEST.name());
     try {
       return scan.metadataFrame()
-          .filter(mayMatch)
+          .filter(any -> scan.frame().valueLength() == 0)
           .map(metadata -> Attributes.of(MetadataCodec.fromFrame(metadata)))
-          .filter(entry -> isTombstone(entry) || entry.kind() == EntryKind.MANIFEST)
+          .filter(entry -> isTombstone(entry) && entry.kind() != EntryKind.UPDATE)
           .isPresent();
     } catch (DamagedEntryException | IllegalArgumentException e) {
       return false;

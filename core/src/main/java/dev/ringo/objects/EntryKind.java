@@ -25,6 +25,11 @@ public enum EntryKind {
     return hasContent() || this == MARKER;
   }
 
+  /** Whether the entry brings new data. The others change or end something that exists. */
+  public boolean addsData() {
+    return this == VALUE || this == PART || this == UPLOAD;
+  }
+
   /** Whether the native API shows such an entry as a value, unless it was removed. */
   public boolean hasContent() {
     return this == VALUE || this == MANIFEST;

@@ -21,6 +21,7 @@ public final class ObjectException extends RuntimeException {
     /** The name is that of a table or a {@code noindex} domain, or the configuration forbids it. */
     INVALID_BUCKET_STATE,
     BUCKET_NOT_EMPTY,
+    QUOTA_EXCEEDED,
     /** Metadata, tags or the versions of a key exceed a limit. */
     TOO_LARGE
   }

@@ -2,7 +2,9 @@ package dev.ringo.objects;
 
 import dev.ringo.format.Metadata;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A version of an object, which may be a delete marker.
@@ -37,7 +39,7 @@ public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
     return attributes.isNullVersion() ? VersionId.NULL : new VersionId(entry.origin());
   }
 
-  ObjectVersion updatedBy(Attributes update) {
+  public ObjectVersion updatedBy(Attributes update) {
     Attributes updated = attributes.updatedBy(update);
     ObjectLock change = ObjectLock.of(update);
     return new ObjectVersion(
@@ -48,6 +50,15 @@ public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
   /** Returns this version under the id of its entry, so that another can be the null version. */
   ObjectVersion asOrdinaryVersion() {
     return new ObjectVersion(entry, attributes.asOrdinaryVersion());
+  }
+
+  /** Returns what updates can add and take away: each tag, the retention and the legal hold. */
+  public Set<Object> tagsAndLocks() {
+    Set<Object> all = new HashSet<>(attributes.tags().entrySet());
+    ObjectLock lock = ObjectLock.of(this);
+    lock.retention().ifPresent(all::add);
+    lock.legalHold().filter(isOn -> isOn).ifPresent(all::add);
+    return all;
   }
 
   public boolean isDeleteMarker() {

@@ -198,7 +198,7 @@ final class DeadEntriesTest {
   }
 
   @Test
-  void onlyTombstonesAndManifestsAreBookkeeping() {
+  void onlyTheRecordsOfDeletionsAreBookkeeping() {
     for (EntryKind kind : EntryKind.values()) {
       byte[] value = new byte[kind.hasContent() || kind == EntryKind.PART ? 1 : 0];
       Attributes attributes = Attributes.of(kind).withEtag("MANIFEST");
@@ -209,7 +209,8 @@ final class DeadEntriesTest {
       scan.next();
       assertThat(DeadEntries.isBookkeeping(scan))
           .as(kind.name())
-          .isEqualTo(kind == EntryKind.MANIFEST || DeadEntries.isTombstone(attributes));
+          .isEqualTo(
+              kind == EntryKind.REMOVAL || kind == EntryKind.DELETION || kind == EntryKind.ABORT);
     }
   }
 }

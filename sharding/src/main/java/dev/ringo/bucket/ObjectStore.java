@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,13 +43,16 @@ import java.util.stream.IntStream;
  * <p>Stages fail with an {@link ObjectException} if a rule refuses the request, and with a {@link
  * ReadException} if the bucket does not exist or the cluster cannot answer. After {@link
  * Failure.Reason#TIMEOUT}, a write may have taken effect.
+ *
+ * <p>A bucket at its quota records only what takes something away, or ends an upload. A request
+ * that finds nothing to take away succeeds without an entry, so repeating it cannot add any.
  */
 public final class ObjectStore {
 
   /**
    * The result of a deletion.
    *
-   * @param version the removed version or the new delete marker; empty without versioning
+   * @param version the removed version or the new delete marker; empty if there is neither
    */
   public record Deleted(Optional<VersionId> version, boolean isDeleteMarker) {}
 
@@ -193,15 +197,25 @@ public final class ObjectStore {
                 return writer
                     .deleteUnversioned()
                     .thenApply(any -> new Deleted(Optional.empty(), false));
+              } else if (!log.isAtQuota(bucket.name())) {
+                return addMarker(writer, Attributes.NONE);
               }
-              return addMarker(writer, Attributes.NONE);
+              return writer
+                  .checkCurrent()
+                  .thenCompose(
+                      current ->
+                          current.isPresent()
+                              ? addMarker(writer, Attributes.NONE)
+                              : completedFuture(new Deleted(Optional.empty(), false)));
             });
   }
 
   /** Adds a delete marker with further attributes to a bucket that has versioning. */
   public CompletionStage<Deleted> addMarker(
       Bucket bucket, String key, Attributes attributes, WriteOptions options) {
-    return writer(bucket, key, options).thenCompose(writer -> addMarker(writer, attributes));
+    return writer(bucket, key, options)
+        .whenComplete((writer, failure) -> log.checkQuota(bucket.name()))
+        .thenCompose(writer -> addMarker(writer, attributes));
   }
 
   private static CompletionStage<Deleted> addMarker(ObjectWriter writer, Attributes attributes) {
@@ -318,7 +332,16 @@ public final class ObjectStore {
     Function<Optional<ObjectVersion>, Optional<Attributes>> decision =
         found -> {
           ObjectVersion target = ObjectVersion.require(found, version);
-          return Optional.of(change.apply(target).asUpdateOf(target));
+          Attributes update = change.apply(target).asUpdateOf(target);
+          if (log.isAtQuota(bucket.name())) {
+            Set<Object> after = target.updatedBy(update).tagsAndLocks();
+            if (!target.tagsAndLocks().containsAll(after)) {
+              log.checkQuota(bucket.name());
+            } else if (target.tagsAndLocks().equals(after)) {
+              return Optional.empty();
+            }
+          }
+          return Optional.of(update);
         };
     return buckets
         .forWrite(bucket)

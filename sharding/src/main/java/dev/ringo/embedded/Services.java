@@ -198,7 +198,7 @@ public final class Services implements Extension {
     NativePuts nativePuts =
         new NativePuts(catalog, new RequestsByName(catalog, chunks), gate, quotas, puts);
     ObjectLog objectLog =
-        new ObjectLog(system, view, rpc, catalog, reads, scans, puts, DEFAULT_OPTIONS);
+        new ObjectLog(system, view, rpc, catalog, reads, scans, puts, quotas, DEFAULT_OPTIONS);
     NativeReads nativeReads =
         new NativeReads(view, catalog, local, requests, reads, scans, objectLog);
 

@@ -15,6 +15,7 @@ import dev.ringo.http.s3.signing.SdkSigner.Mode;
 import dev.ringo.http.s3.signing.SdkSigner.Signed;
 import dev.ringo.metadata.host.MetadataLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -442,6 +443,84 @@ final class S3WebTest {
       setQuota("web", "off");
     }
     admin("PUT", "/web/more", "v");
+  }
+
+  private static JsonNode usageOf(String bucket) {
+    try {
+      return new ObjectMapper()
+          .readTree(node.send("GET", "/mon/data?size&name=" + bucket, "", BEARER).text());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String tagging(String... keys) {
+    return Stream.of(keys)
+        .map(key -> "<Tag><Key>%s</Key><Value>%s</Value></Tag>".formatted(key, "v".repeat(256)))
+        .collect(Collectors.joining("", "<Tagging><TagSet>", "</TagSet></Tagging>"));
+  }
+
+  @Test
+  void atItsQuotaABucketRecordsOnlyWhatTakesSomethingAway() {
+    String hold = "<LegalHold><Status>%s</Status></LegalHold>";
+    String retention =
+        "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>%s-01-01T00:00:00Z</RetainUntilDate></Retention>";
+    admin("PUT", "/full", "", "x-amz-bucket-object-lock-enabled: true");
+    admin("PUT", "/full/bare", "v");
+    String version = admin("PUT", "/full/k", "v").header("x-amz-version-id").orElseThrow();
+    admin("PUT", "/full/k?tagging", tagging("a", "b"));
+    admin("PUT", "/full/k?legal-hold", hold.formatted("ON"));
+    admin("PUT", "/full/k?retention", retention.formatted(2090));
+    setQuota("full", "1");
+    awaitNativePut("full", 409);
+    long entries = usageOf("full").get("entries").asLong();
+
+    assertThat(
+            List.of(
+                ADMIN.sign(Mode.HASHED, "PUT", "/full/k?tagging", tagging("c")),
+                ADMIN.sign(Mode.HASHED, "PUT", "/full/k?retention", retention.formatted(2091)),
+                ADMIN.sign(Mode.HASHED, "PUT", "/full/bare?legal-hold", hold.formatted("ON")),
+                ADMIN.sign(Mode.HASHED, "DELETE", "/full/old", "", "x-amz-ringo-modified: 1")))
+        .allSatisfy(request -> assertThat(send(request).text()).contains("<Code>QuotaExceeded<"));
+    for (int repetition = 0; repetition < 2; repetition++) {
+      admin("PUT", "/full/k?tagging", tagging("a"));
+    }
+    for (int repetition = 0; repetition < 2; repetition++) {
+      admin("DELETE", "/full/k?tagging", "");
+      admin("PUT", "/full/k?legal-hold", hold.formatted("OFF"));
+      admin("PUT", "/full/k?retention", "<Retention/>", "x-amz-bypass-governance-retention: true");
+      admin("DELETE", "/full/bare", "");
+      admin("DELETE", "/full/never", "");
+    }
+    assertThat(admin("GET", "/full/k?tagging", "").text()).doesNotContain("<Tag>");
+    String targets =
+        "<Object><Key>k</Key><VersionId>%s</VersionId></Object><Object><Key>none</Key></Object>"
+            .formatted(version);
+    assertThat(admin("POST", "/full?delete", "<Delete>" + targets.repeat(5) + "</Delete>").text())
+        .doesNotContain("<Error>");
+
+    assertThat(admin("GET", "/full?list-type=2", "").text())
+        .doesNotContain("<Key>bare<", "<Key>k<");
+    assertThat(usageOf("full").get("entries").asLong() - entries)
+        .as("two changes of tags, two of the lock, a marker and a removal, unless compacted")
+        .isLessThanOrEqualTo(6);
+  }
+
+  @Test
+  void tagsCountTowardsAQuotaWhichAlsoStopsUploadsThatHaveBegun() {
+    admin("PUT", "/tagged", "");
+    admin("PUT", "/tagged/k", "v");
+    setQuota("tagged", "2kB");
+    Signed late = ADMIN.sign(Mode.HASHED, "PUT", "/tagged/late", "v", "Expect: 100-continue");
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(new Signed(late.head(), "").bytes());
+      assertThat(wire.readHead().status()).isEqualTo(100);
+      admin("PUT", "/tagged/k?tagging", tagging("abcdefghij".split("", 10)));
+      assertThat(usageOf("tagged").get("size").asLong()).isGreaterThan(2_560);
+      awaitNativePut("tagged", 409);
+      wire.send("v".getBytes(UTF_8));
+      assertThat(wire.read().text()).contains("<Code>QuotaExceeded<");
+    }
   }
 
   @Test

@@ -28,6 +28,7 @@ import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
+import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -104,6 +105,7 @@ public final class ObjectLog {
   private final Reads reads;
   private final ScanRequests scans;
   private final Puts puts;
+  private final Quotas quotas;
   private final GetOptions options;
   private final Optional<Instant> unlockedAt;
 
@@ -115,8 +117,9 @@ public final class ObjectLog {
       Reads reads,
       ScanRequests scans,
       Puts puts,
+      Quotas quotas,
       GetOptions options) {
-    this(system, view, rpc, catalog, reads, scans, puts, options, Optional.empty());
+    this(system, view, rpc, catalog, reads, scans, puts, quotas, options, Optional.empty());
   }
 
   private ObjectLog(
@@ -127,6 +130,7 @@ public final class ObjectLog {
       Reads reads,
       ScanRequests scans,
       Puts puts,
+      Quotas quotas,
       GetOptions options,
       Optional<Instant> unlockedAt) {
     this.unlockedAt = unlockedAt;
@@ -137,6 +141,7 @@ public final class ObjectLog {
     this.reads = reads;
     this.scans = scans;
     this.puts = puts;
+    this.quotas = quotas;
     this.options = options.raw();
     this.indexes = new KeyIndexes(reads, system.executionContext(), this.options);
   }
@@ -147,7 +152,7 @@ public final class ObjectLog {
   }
 
   public ObjectLog with(GetOptions other) {
-    return new ObjectLog(system, view, rpc, catalog, reads, scans, puts, other, unlockedAt);
+    return new ObjectLog(system, view, rpc, catalog, reads, scans, puts, quotas, other, unlockedAt);
   }
 
   /**
@@ -157,7 +162,7 @@ public final class ObjectLog {
    */
   public ObjectLog destructive(Instant reached) {
     return new ObjectLog(
-        system, view, rpc, catalog, reads, scans, puts, options, Optional.of(reached));
+        system, view, rpc, catalog, reads, scans, puts, quotas, options, Optional.of(reached));
   }
 
   public PartReader parts(Value.Multipart object) {
@@ -583,13 +588,11 @@ public final class ObjectLog {
       Content content,
       Metadata metadata,
       Optional<Precondition> precondition) {
-    if (metadata.size() > MAX_METADATA_BYTES / MAX_JSON_EXPANSION
-        && MetadataCodec.toFrame(metadata).length > MAX_METADATA_BYTES) {
+    try {
+      checkLimits(domain, metadata);
+    } catch (ObjectException refused) {
       discard(content);
-      return failedFuture(
-          new ObjectException(
-              ObjectException.Reason.TOO_LARGE,
-              "metadata and tags are limited to " + MAX_METADATA_BYTES + " bytes of JSON"));
+      return failedFuture(refused);
     }
 
     PutOptions put =
@@ -600,6 +603,30 @@ public final class ObjectLog {
         .file()
         .map(file -> puts.deleteAfter(puts.put(domain, key, file, put, checks), file))
         .orElseGet(() -> puts.put(domain, key, content.bytes(), put, checks));
+  }
+
+  /** Throws if an entry's metadata is too large, or it adds data to a bucket at its quota. */
+  public void checkLimits(DomainName domain, Metadata metadata) {
+    if (metadata.size() > MAX_METADATA_BYTES / MAX_JSON_EXPANSION
+        && MetadataCodec.toFrame(metadata).length > MAX_METADATA_BYTES) {
+      throw new ObjectException(
+          ObjectException.Reason.TOO_LARGE,
+          "metadata and tags are limited to " + MAX_METADATA_BYTES + " bytes of JSON");
+    } else if (Attributes.of(metadata).kind().addsData()) {
+      checkQuota(domain);
+    }
+  }
+
+  public boolean isAtQuota(DomainName domain) {
+    return quotas.reached(domain).isPresent();
+  }
+
+  /** Throws an {@link ObjectException} if a bucket has reached its quota. */
+  public void checkQuota(DomainName domain) {
+    Optional<String> refusal = quotas.refusal(domain);
+    if (refusal.isPresent()) {
+      throw new ObjectException(ObjectException.Reason.QUOTA_EXCEEDED, refusal.get());
+    }
   }
 
   /** Deletes the file of content that will not be appended, in the background. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -46,9 +47,11 @@ public record VersionRemovals(ObjectLog log, ClusterView view, DomainName domain
   /** Returns for each request the version that it has removed, or its failure. */
   public List<CompletionStage<Optional<ObjectVersion>>> remove(List<Removal> removals) {
     CompletionStage<Map<EntryId, ObjectVersion>> before = live(removals);
+    // A version that is named many times gets one entry.
+    Map<VersionId, CompletionStage<EntryId>> entries = new ConcurrentHashMap<>();
     List<CompletableFuture<Optional<ObjectVersion>>> appends =
         removals.stream()
-            .map(it -> before.thenCompose(live -> append(it, live)).toCompletableFuture())
+            .map(it -> before.thenCompose(live -> append(it, live, entries)).toCompletableFuture())
             .toList();
     CompletionStage<Map<EntryId, ObjectVersion>> after =
         CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
@@ -102,7 +105,9 @@ public record VersionRemovals(ObjectLog log, ClusterView view, DomainName domain
   }
 
   private CompletionStage<Optional<ObjectVersion>> append(
-      Removal removal, Map<EntryId, ObjectVersion> live) {
+      Removal removal,
+      Map<EntryId, ObjectVersion> live,
+      Map<VersionId, CompletionStage<EntryId>> entries) {
     Optional<ObjectVersion> version = Optional.ofNullable(live.get(removal.id().entry()));
     if (version.map(ObjectVersion::id).orElse(removal.id()).isNull()) {
       return completedFuture(Optional.empty());
@@ -113,8 +118,9 @@ public record VersionRemovals(ObjectLog log, ClusterView view, DomainName domain
     } else if (view.isInMinority()) {
       throw new ReadException(NO_MAJORITY.withMissing(view.missing()));
     }
-    return log.append(
-            domain, key, Content.EMPTY, Attributes.removalOf(version.get()).applyTo(Metadata.NONE))
+    Metadata entry = Attributes.removalOf(version.get()).applyTo(Metadata.NONE);
+    return entries
+        .computeIfAbsent(removal.id(), any -> log.append(domain, key, Content.EMPTY, entry))
         .thenApply(stored -> version);
   }
 

@@ -42,6 +42,7 @@ final class S3Failures {
       case DENIED -> S3Error.ACCESS_DENIED;
       case INVALID_BUCKET_STATE -> S3Error.INVALID_BUCKET_STATE;
       case BUCKET_NOT_EMPTY -> S3Error.BUCKET_NOT_EMPTY;
+      case QUOTA_EXCEEDED -> S3Error.QUOTA_EXCEEDED;
       case TOO_LARGE -> S3Error.METADATA_TOO_LARGE;
       case PART_TOO_SMALL -> S3Error.ENTITY_TOO_SMALL;
       case INVALID_PART -> S3Error.INVALID_PART;
