@@ -217,6 +217,88 @@ final class S3OperationsTest {
     assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
   }
 
+  @Test
+  void anUnknownSubresourceIsNotTakenForItsObjectOrBucket() {
+    put("/plain/annotated", "old");
+    for (String target :
+        List.of(
+            "/annotated?annotation",
+            "/annotated?annotation=a",
+            "/annotated?ofTheFuture&name=a",
+            "?metadataJournalTable",
+            "?of-the-future")) {
+      for (String method : List.of("GET", "HEAD", "PUT", "POST", "DELETE")) {
+        assertThat(send(ADMIN, method, "/plain" + target, "").status())
+            .as("%s %s", method, target)
+            .isEqualTo(501);
+      }
+    }
+    String form = "Content-Type: multipart/form-data; boundary=edge";
+    assertError("NotImplemented", send(ADMIN, "POST", "/plain?annotation", "", form));
+    for (String query :
+        List.of("v2", "3f9a", "t=now", "response-content-language=", "versionId=null")) {
+      assertThat(get("/plain/annotated?" + query).text()).isEqualTo("old");
+    }
+    for (String query :
+        List.of(
+            "prefix=&delimiter=&marker=",
+            "list-type=2&continuation-token=&start-after=",
+            "versions&key-marker=&version-id-marker=",
+            "uploads&key-marker=&upload-id-marker=")) {
+      ok(get("/plain?" + query));
+    }
+  }
+
+  @Test
+  void aChecksumIsVerifiedOrRefused() {
+    put("/plain/summed", "old");
+    String upload = beginUpload(ADMIN, "/plain/summed");
+    put(upload + "&partNumber=1", "new");
+    String delete = "<Delete><Object><Key>summed</Key></Object></Delete>";
+    for (String claim :
+        List.of(
+            "x-amz-checksum-sha512: AAAA",
+            "x-amz-checksum-md5: AAAA",
+            "x-amz-checksum-xxhash64: AAAA",
+            "x-amz-checksum-algorithm: SHA512",
+            "x-amz-sdk-checksum-algorithm: SHA512")) {
+      for (Reply reply :
+          List.of(
+              send(ADMIN, "PUT", "/plain/summed", "new", claim),
+              send(
+                  ADMIN.sign(
+                      Mode.PRESIGNED, "PUT", "/plain/summed?" + claim.replace(": ", "="), "new")),
+              send(
+                  ADMIN,
+                  "PUT",
+                  "/plain/summed",
+                  "",
+                  SOURCE + "plain/summed",
+                  "x-amz-metadata-directive: REPLACE",
+                  claim),
+              send(ADMIN, "PUT", "/plain/summed?tagging", TAGGING, claim),
+              send(ADMIN, "POST", "/plain/summed?uploads", "", claim),
+              send(ADMIN, "PUT", upload + "&partNumber=1", "new", claim),
+              send(ADMIN, "POST", upload, partList("new"), claim),
+              send(ADMIN, "POST", "/plain?delete", delete, claim),
+              node.send(
+                  "PUT", "/mon/s3/plain/summed", "new", BEARER, "Ringo-Command: s3", claim))) {
+        assertError("NotImplemented", reply);
+      }
+    }
+    String listed =
+        partList("new").replace("</Part>", "<ChecksumSHA512>AAAA</ChecksumSHA512></Part>");
+    assertError("MalformedXML", send(ADMIN, "POST", upload, listed));
+    String presigned =
+        "/plain/summed?Content-MD5="
+            + PercentEncoding.encode(
+                Base64.getEncoder().encodeToString(Digests.md5().digest("old".getBytes(UTF_8))));
+    assertError("BadDigest", send(ADMIN.sign(Mode.PRESIGNED, "PUT", presigned, "new")));
+    assertThat(get("/plain/summed", "x-amz-checksum-mode: ENABLED").text()).isEqualTo("old");
+    ok(send(ADMIN.sign(Mode.PRESIGNED, "PUT", presigned, "old")));
+    ok(send(ADMIN, "DELETE", upload, ""));
+  }
+
   /**
    * Occupies all threads of a dispatcher until the reply has begun, and returns the reply's body.
    */

@@ -363,6 +363,14 @@ final class S3WebTest {
     return unsigned("POST", "/web", form, "Content-Type: multipart/form-data; boundary=edge");
   }
 
+  @Test
+  void aFormWithAnUnknownChecksumIsRefused() throws Exception {
+    for (String field : List.of("x-amz-checksum-sha512=AAAA", "x-amz-checksum-algorithm=SHA512")) {
+      assertThat(post(form("vv", "key=up/summed", "Content-Type=image/png", field)).status())
+          .isEqualTo(501);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 600_000, 6_000_000})
   void aFormStoresItsFile(int size) throws Exception {

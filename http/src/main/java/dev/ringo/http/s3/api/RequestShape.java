@@ -1,10 +1,12 @@
 package dev.ringo.http.s3.api;
 
+import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ record RequestShape(String method, Target target, Set<String> subresources, Set<
           "accelerate",
           "acl",
           "analytics",
+          "annotation",
           "attributes",
           "cors",
           "delete",
@@ -60,6 +63,15 @@ record RequestShape(String method, Target target, Set<String> subresources, Set<
           "versioning",
           "versions",
           "website");
+
+  /**
+   * The names that stand for a subresource if they have no value in a read: all words except the
+   * arguments, which clients may leave empty. Cache busters have a value or a digit.
+   */
+  private static final Pattern MAYBE_SUBRESOURCE =
+      Pattern.compile(
+          "(?!(prefix|suffix|delimiter|start-after|continuation-token|encoding-type|fetch-owner"
+              + "|bucket-region|share|.*marker|max-.*|response-.*)$)[a-zA-Z][-a-zA-Z]+");
 
   /** The beginnings of the headers that a write cannot ignore without breaking a promise. */
   private static final List<String> GUARDED =
@@ -134,10 +146,11 @@ record RequestShape(String method, Target target, Set<String> subresources, Set<
         .parameters()
         .forEach(
             (name, value) -> {
-              // An unknown subresource must not turn a request into the deletion of the bucket or
-              // the object.
+              // A request for an unknown subresource must not act on the bucket or the object.
               boolean isSelector =
-                  SELECTORS.contains(name) || (!request.isRead() && value.isEmpty());
+                  SELECTORS.contains(name)
+                      || (value.isEmpty()
+                          && (!request.isRead() || MAYBE_SUBRESOURCE.matcher(name).matches()));
               if (isSelector && !options.contains(name)) {
                 throw unsupported("The parameter '" + name + "'");
               }
@@ -147,11 +160,12 @@ record RequestShape(String method, Target target, Set<String> subresources, Set<
           .headers()
           .forEach(
               (name, value) -> {
-                if (!value.isEmpty()
-                    && !options.contains(name)
-                    && GUARDED.stream().anyMatch(name::startsWith)) {
+                if (value.isEmpty() || options.contains(name)) {
+                  return;
+                } else if (GUARDED.stream().anyMatch(name::startsWith)) {
                   throw unsupported("The header " + name);
                 }
+                Checksum.checkSupported(name, value);
               });
     }
   }

@@ -13,6 +13,8 @@ import java.util.Optional;
  */
 public record Checksum(ChecksumAlgorithm algorithm, String value) {
 
+  private static final String PREFIX = "x-amz-checksum-";
+
   public static Checksum of(ChecksumAlgorithm algorithm, byte[] digest) {
     return new Checksum(algorithm, Base64.getEncoder().encodeToString(digest));
   }
@@ -34,6 +36,19 @@ public record Checksum(ChecksumAlgorithm algorithm, String value) {
       }
     }
     return found;
+  }
+
+  /** Throws NotImplemented if a header has or names a checksum that could not be verified. */
+  public static void checkSupported(String header, String value) {
+    switch (header) {
+      case PREFIX + "mode", PREFIX + "type" -> {}
+      case PREFIX + "algorithm", "x-amz-sdk-checksum-algorithm" -> ChecksumAlgorithm.named(value);
+      default -> {
+        if (header.startsWith(PREFIX)) {
+          ChecksumAlgorithm.named(header.substring(PREFIX.length()));
+        }
+      }
+    }
   }
 
   public byte[] bytes() {

@@ -73,6 +73,8 @@ public final class FormUpload {
   public static boolean matches(RequestHead head, List<String> endpoints) {
     return head.method().equals("POST")
         && head.key(endpoints).isEmpty()
+        // A subresource selects another operation.
+        && !head.parameters().containsValue("")
         && head.header("content-type")
             .orElse("")
             .toLowerCase(Locale.ROOT)

@@ -186,6 +186,10 @@ public record RequestHead(
    */
   public Map<String, String> bodyHeaders() {
     Map<String, String> all = effectiveHeaders();
+    // Some SDKs move this header into a presigned URL too.
+    Stream.of("Content-MD5", "content-md5")
+        .filter(parameters::containsKey)
+        .forEach(name -> all.putIfAbsent("content-md5", parameters.get(name)));
     String crc32 = ChecksumAlgorithm.CRC32.header();
     if (!headers.containsKey(crc32) && all.remove(crc32, "AAAAAA==")) {
       all.remove("x-amz-sdk-checksum-algorithm");
