@@ -274,11 +274,9 @@ public final class ObjectStore {
     }
   }
 
-  /** Fails if the condition of a write does not hold now. The write checks it again. */
-  public CompletionStage<?> checkCondition(Bucket bucket, String key, WriteOptions options) {
-    return options.condition().isEmpty()
-        ? completedFuture(null)
-        : writer(bucket, key, options).thenCompose(ObjectWriter::checkCurrent);
+  /** Fails if a condition, a lock or the caller's rights forbid a put now. The put checks again. */
+  public CompletionStage<?> checkPut(Bucket bucket, String key, WriteOptions options) {
+    return writer(bucket, key, options).thenCompose(ObjectWriter::checkVersion);
   }
 
   private CompletionStage<ObjectWriter> writer(Bucket bucket, String key, WriteOptions options) {

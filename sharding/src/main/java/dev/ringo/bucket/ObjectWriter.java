@@ -44,13 +44,10 @@ record ObjectWriter(
       Optional<Supplier<CompletionStage<?>>> check) {
     boolean isNull = bucket.versioning() != Versioning.ENABLED;
     List<Supplier<CompletionStage<?>>> checks = new ArrayList<>(check.stream().toList());
-    if (options.condition().isPresent()) {
-      checks.add(this::checkCurrent);
+    if (options.condition().isPresent() || mustNotReplace()) {
+      checks.add(this::checkVersion);
     }
-    boolean mayReplace = isNull && options.mayDestroy() && removal() == Decision.DONE;
-    if (isNull && !mayReplace) {
-      checks.add(this::checkReplacement);
-    }
+    boolean mayReplace = isNull && !mustNotReplace();
     Metadata entry = (isNull ? attributes.asNullVersion() : attributes).applyTo(metadata);
     return append(
             mayReplace ? destructiveLog() : log,
@@ -58,6 +55,19 @@ record ObjectWriter(
             attributes.kind().hasContent() ? DefaultRetention.apply(bucket.policy(), entry) : entry,
             checks)
         .thenApply(id -> isNull ? VersionId.NULL : new VersionId(id));
+  }
+
+  /** Fails unless a version may be added. Reads nothing unless there is something to check. */
+  CompletionStage<?> checkVersion() {
+    CompletionStage<?> met =
+        options.condition().isPresent() ? checkCurrent() : completedFuture(null);
+    return mustNotReplace() ? met.thenCompose(any -> checkReplacement()) : met;
+  }
+
+  /** Whether a new version would replace the null version, and is not allowed to. */
+  private boolean mustNotReplace() {
+    return bucket.versioning() != Versioning.ENABLED
+        && !(options.mayDestroy() && removal() == Decision.DONE);
   }
 
   /** Deletes an object without a marker. A key that does not exist gets no entry. */

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -301,8 +302,12 @@ final class S3OperationsTest {
 
   /**
    * Occupies all threads of a dispatcher until the reply has begun, and returns the reply's body.
+   *
+   * @param refused requests that are sent first, and the statuses that they must get
    */
-  private static String whileStalled(String dispatcher, Signed request) {
+  private static String whileStalled(
+      String dispatcher, Signed request, Map<Signed, Integer> refused) {
+    Map<Wire, Integer> others = new HashMap<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     int threads =
         node.system
@@ -313,9 +318,16 @@ final class S3OperationsTest {
       for (int i = 0; i < threads; i++) {
         node.system.classicSystem().dispatchers().lookup(dispatcher).execute(resumed::join);
       }
+      refused.forEach(
+          (other, status) -> {
+            Wire connection = new Wire(node.s3Address());
+            others.put(connection, status);
+            connection.send(other.bytes());
+          });
       wire.send(request.bytes());
       assertThat(wire.readHead().headers()).containsEntry("x-accel-buffering", "no");
       resumed.complete(null);
+      others.forEach((other, status) -> assertThat(other.readHead().status()).isEqualTo(status));
       StringBuilder body = new StringBuilder();
       for (byte[] chunk = wire.readChunk(); chunk.length > 0; chunk = wire.readChunk()) {
         body.append(new String(chunk, ISO_8859_1));
@@ -323,11 +335,12 @@ final class S3OperationsTest {
       return body.toString();
     } finally {
       resumed.complete(null);
+      others.keySet().forEach(Wire::close);
     }
   }
 
   @Test
-  void aSlowCopyOrCompletionBeginsItsReplyEarly() {
+  void aSlowCopyOrCompletionBeginsItsReplyEarlyUnlessItIsRefused() throws IOException {
     String value = "v".repeat(300_000);
     put("/plain/slow", value);
     String source = SOURCE + "plain/slow";
@@ -335,12 +348,32 @@ final class S3OperationsTest {
     Signed copy = ADMIN.sign(Mode.HASHED, "PUT", "/plain/slow-copy", "", source);
     Signed part = ADMIN.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", "", source);
     Signed completion = ADMIN.sign(Mode.HASHED, "POST", upload, partList(value));
+    put("/plain/taken", "old");
+    SdkSigner adder = key("slow-adder", "read=plain&append=plain");
+    String own = beginUpload(adder, "/plain/taken");
+    ok(send(adder, "PUT", own + "&partNumber=1", "v"));
+    String foreign = beginUpload(ADMIN, "/plain/free");
+    put(foreign + "&partNumber=1", "v");
+    String ifAbsent = "If-None-Match: *";
+    Map<Signed, Integer> copies =
+        Map.of(
+            ADMIN.sign(Mode.HASHED, "PUT", "/plain/taken", "", source, ifAbsent), 412,
+            ADMIN.sign(Mode.HASHED, "PUT", "/plain/free", "", source, "If-Match: *"), 404,
+            adder.sign(Mode.HASHED, "PUT", "/plain/taken", "", source), 403);
+    Map<Signed, Integer> parts =
+        Map.of(adder.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", "", source), 403);
+    Map<Signed, Integer> completions =
+        Map.of(
+            ADMIN.sign(Mode.HASHED, "POST", own, partList("v"), ifAbsent), 412,
+            adder.sign(Mode.HASHED, "POST", own, partList("v")), 403,
+            adder.sign(Mode.HASHED, "POST", foreign, partList("v")), 403);
 
-    assertThat(whileStalled("ringo.value.dispatcher", copy)).contains("<CopyObjectResult");
-    assertThat(whileStalled("ringo.value.dispatcher", part)).contains("<CopyPartResult");
-    assertThat(whileStalled("ringo.store.dispatcher", completion))
+    assertThat(whileStalled("ringo.value.dispatcher", copy, copies)).contains("<CopyObjectResult");
+    assertThat(whileStalled("ringo.value.dispatcher", part, parts)).contains("<CopyPartResult");
+    assertThat(whileStalled("ringo.store.dispatcher", completion, completions))
         .contains("<CompleteMultipartUploadResult");
     assertThat(get("/plain/slow-parts").text()).isEqualTo(value);
+    List.of(own, foreign).forEach(it -> ok(send(ADMIN, "DELETE", it, "")));
   }
 
   @Test

@@ -174,7 +174,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
   CompletionStage<HttpResponse> complete(S3Request request, Bucket bucket) {
     EntryId id = idIn(request);
     WriteOptions options = Conditions.ofWrite(request, bucket);
-    CompletableFuture<Void> parsed = new CompletableFuture<>();
+    CompletableFuture<Void> allowed = new CompletableFuture<>();
     CompletionStage<HttpResponse> reply =
         request
             .body()
@@ -182,7 +182,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
                 Completion.MAX_BYTES,
                 body -> {
                   Completion completion = new Completion(request, body);
-                  parsed.complete(null);
+                  checkCompletion(request, bucket, options).thenRun(() -> allowed.complete(null));
                   return store
                       .uploads(bucket)
                       .complete(request.key(), id, completion.etags(), completion, options)
@@ -194,8 +194,18 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
                           });
                 });
     // The reply must not begin while the body arrives, whose memory stays reserved until the end.
-    return CompletableFuture.anyOf(parsed, reply.toCompletableFuture())
+    // After a failed check it awaits the result, which is a success if the request is a repetition.
+    return CompletableFuture.anyOf(allowed, reply.toCompletableFuture())
         .thenCompose(any -> SlowReply.ofCompletion(reply, context.materializer()));
+  }
+
+  /** Checks the rights and the conditions of a completion, without reading its parts. */
+  private CompletionStage<?> checkCompletion(
+      S3Request request, Bucket bucket, WriteOptions options) {
+    CompletionStage<?> put = store.checkPut(bucket, request.key(), options);
+    return request.may(Permission.WRITE)
+        ? put
+        : put.thenCompose(any -> find(store.uploads(bucket), request, Permission.WRITE));
   }
 
   private static HttpResponse completed(S3Request request, MultipartUploads.Completed object) {

@@ -84,7 +84,15 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     Optional<ChecksumAlgorithm> algorithm =
         requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));
     NewObject object = new NewObject(bucket, request.key(), metadata, options);
-    ByteRange all = new ByteRange(0, original.size());
+    store.log().checkLimits(bucket.name(), metadata);
+    return store
+        .checkPut(bucket, request.key(), options)
+        .thenCompose(allowed -> copy(source, object, algorithm));
+  }
+
+  private CompletionStage<HttpResponse> copy(
+      CopySource source, NewObject object, Optional<ChecksumAlgorithm> algorithm) {
+    ByteRange all = new ByteRange(0, source.version().size());
     CompletionStage<HttpResponse> reply =
         Segments.areNeeded(context, all.length())
             ? SplitWrite.ofObject(context, store, object, source.stream(context, all, algorithm))
@@ -92,7 +100,7 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
             : source.receive(
                 context,
                 all,
-                bucket.name(),
+                object.bucket().name(),
                 algorithm,
                 payload -> write(object, payload).thenApply(ObjectWrites::copied));
     return SlowReply.ofCopy(reply, context.materializer())

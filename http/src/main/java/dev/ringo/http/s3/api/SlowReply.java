@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the connection of a long copy or completion alive, as S3 does: the status 200 is sent
  * early, and spaces follow until the body has the result or an error. The result's headers are lost
- * then.
+ * then. Callers check rights and conditions first, so that a refusal has its own status.
  */
 final class SlowReply {
 

@@ -36,7 +36,7 @@ final class SplitWrite {
       GatewayContext context, ObjectStore store, NewObject object, ContentStream content) {
     MultipartUploads uploads = store.uploads(object.bucket());
     return store
-        .checkCondition(object.bucket(), object.key(), object.options())
+        .checkPut(object.bucket(), object.key(), object.options())
         .thenCompose(holds -> uploads.create(object.key(), object.metadata()))
         .thenCompose(id -> uploads.index().require(object.key(), id))
         .thenCompose(
