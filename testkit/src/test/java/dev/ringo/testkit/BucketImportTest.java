@@ -338,6 +338,16 @@ final class BucketImportTest {
   }
 
   @Test
+  void controlCharactersInKeysAndMetadataAreCopied() {
+    ok("PUT", from + "/%01first", "x", "x-amz-meta-lines", "=?UTF-8?Q?a=0Ab?=");
+    putInOnePart(from + "/%02%EF%BF%BFparts", "x", "x-amz-meta-padded", "=?UTF-8?Q?_a_?=");
+    importExitsWith(0);
+    importExitsWith(0);
+    assertThat(header(to + "/%01first", "x-amz-meta-lines")).isEqualTo("=?UTF-8?B?YQpi?=");
+    assertThat(get(to + "/%02%EF%BF%BFparts")).isEqualTo("x");
+  }
+
+  @Test
   void theVersionsAndMarkersOfOneSecondKeepTheirOrder() {
     ok("PUT", from + "?versioning", VERSIONING.formatted("Enabled"));
     List<String> versions =

@@ -300,6 +300,30 @@ final class S3OperationsTest {
     ok(send(ADMIN, "DELETE", upload, ""));
   }
 
+  @Test
+  void contentHeadersBeyondTheNativeLimitsAreKeptAndCopied() {
+    Map<String, String> headers =
+        Map.of(
+            "content-type", "application/pdf; name=\"\u00fc.pdf\"",
+            "content-disposition", "attachment; filename*=UTF-8''" + "%E6%97%A5".repeat(120),
+            "content-encoding", "gzip,\tx\u0085y");
+    String query =
+        headers.entrySet().stream()
+            .map(it -> it.getKey() + "=" + PercentEncoding.encode(it.getValue()))
+            .collect(Collectors.joining("&"));
+    ok(node.send("PUT", "/mon/s3/plain/odd?" + query, "v", BEARER, "Ringo-Command: s3"));
+    put("/plain/odd-copy", "", SOURCE + "plain/odd");
+    for (String key : List.of("odd", "odd-copy")) {
+      Reply reply = get("/plain/" + key);
+      headers.forEach(
+          (name, value) ->
+              assertThat(reply.header(name))
+                  .contains(new String(value.getBytes(UTF_8), ISO_8859_1)));
+    }
+    assertThat(node.send("GET", "/mon/data/plain/odd?latest", "", BEARER).header("content-type"))
+        .contains("application/pdf");
+  }
+
   /**
    * Occupies all threads of a dispatcher until the reply has begun, and returns the reply's body.
    *

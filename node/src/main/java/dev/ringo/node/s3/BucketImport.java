@@ -23,6 +23,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -109,7 +110,9 @@ public final class BucketImport {
 
   private Result run() throws IOException {
     try {
-      source.s3().listObjectsV2(it -> it.bucket(source.name()).maxKeys(1));
+      source
+          .s3()
+          .listObjectsV2(it -> it.bucket(source.name()).maxKeys(1).encodingType(EncodingType.URL));
     } catch (SdkException e) {
       throw CommandFailure.failed(
           "s3://%s cannot be listed: %s (check --endpoint and AWS_ACCESS_KEY_ID)"

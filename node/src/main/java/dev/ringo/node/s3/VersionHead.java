@@ -70,7 +70,7 @@ record VersionHead(
                 metadata.put(name.toLowerCase(Locale.ROOT), asUtf8(String.join(",", values))));
     metadata.keySet().removeIf(METADATA.asMatchPredicate().negate());
     metadata.replaceAll(
-        (name, value) -> name.startsWith("x-amz-meta-") ? decodeWords(value) : value);
+        (name, value) -> name.startsWith("x-amz-meta-") ? storable(decodeWords(value)) : value);
     metadata.computeIfPresent(
         "content-encoding",
         (name, value) -> value.replaceAll("^aws-chunked,? *|, *aws-chunked", ""));
@@ -85,6 +85,13 @@ record VersionHead(
   private static String asUtf8(String header) {
     String text = new String(header.getBytes(ISO_8859_1), UTF_8);
     return text.contains("\ufffd") ? header : text;
+  }
+
+  /** A value with control characters or padding, which a header would lose, stays in RFC 2047. */
+  private static String storable(String value) {
+    return value.chars().anyMatch(Character::isISOControl) || !value.equals(value.trim())
+        ? "=?UTF-8?B?" + Base64.getEncoder().encodeToString(value.getBytes(UTF_8)) + "?="
+        : value;
   }
 
   /** Decodes RFC 2047, in which S3 returns text beyond ASCII. */

@@ -11,9 +11,14 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
 
-/** Handles what the SDK's parser would drop: the order of delete markers, and unknown elements. */
+/**
+ * Handles what the SDK's parser would drop or refuse: the order of delete markers, unknown
+ * elements, and keys that XML cannot hold.
+ */
 final class XmlReplies implements ExecutionInterceptor {
 
   private static final ExecutionAttribute<Boolean> IS_STRICT =
@@ -32,10 +37,20 @@ final class XmlReplies implements ExecutionInterceptor {
   @Override
   public Optional<InputStream> modifyHttpResponseContent(
       Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+    if (context.request() instanceof CreateMultipartUploadRequest
+        || context.request() instanceof CompleteMultipartUploadRequest) {
+      return context.responseBody().map(XmlReplies::withoutKey);
+    }
     return context.request() instanceof ListObjectVersionsRequest
             || attributes.getAttribute(IS_STRICT) != null
         ? context.responseBody().map(XmlReplies::rewrite)
         : context.responseBody();
+  }
+
+  /** Unlike a listing, these replies cannot be requested with an encoded key. */
+  private static InputStream withoutKey(InputStream body) {
+    String xml = SdkBytes.fromInputStream(body).asUtf8String();
+    return SdkBytes.fromUtf8String(xml.replaceFirst("<Key>[^<]*</Key>", "")).asInputStream();
   }
 
   /** Repeats each delete marker as a version, which keeps its place among those of one second. */

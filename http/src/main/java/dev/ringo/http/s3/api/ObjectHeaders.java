@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Converts between an object's metadata and HTTP headers. */
@@ -40,8 +41,13 @@ final class ObjectHeaders {
   private static final List<String> IN_ATTRIBUTES =
       List.of("cache-control", "content-language", "expires");
 
-  /** Native metadata has it only in ASCII. Any other value is an attribute too. */
+  private static final String TYPE = "content-type";
+  private static final String ENCODING = "content-encoding";
   private static final String DISPOSITION = "content-disposition";
+
+  /** The values of these three that native metadata can hold. Any other is an attribute too. */
+  private static final Predicate<String> IS_NATIVE =
+      Pattern.compile("[ -~]{1,1024}").asMatchPredicate();
 
   /** The classes that promise no more than the standard one, which stands for them. */
   private static final Set<String> STORAGE_CLASSES =
@@ -118,9 +124,13 @@ final class ObjectHeaders {
                 .map(value -> checked(name, value));
     try {
       return new Metadata(
-          header.apply("content-type"),
-          header.apply("content-encoding"),
-          header.apply(DISPOSITION).filter(PRINTABLE_ASCII.asMatchPredicate()),
+          // The native API and release 0.2.0 then serve the type without its parameters.
+          header
+              .apply(TYPE)
+              .map(type -> IS_NATIVE.test(type) ? type : type.split(";", 2)[0].strip())
+              .filter(IS_NATIVE),
+          header.apply(ENCODING).filter(IS_NATIVE),
+          header.apply(DISPOSITION).filter(IS_NATIVE),
           user,
           attributesFrom(header));
     } catch (IllegalArgumentException e) {
@@ -137,10 +147,9 @@ final class ObjectHeaders {
     Map<String, String> attributes = new HashMap<>();
     IN_ATTRIBUTES.forEach(
         name -> source.apply(name).ifPresent(value -> attributes.put(name, value)));
-    source
-        .apply(DISPOSITION)
-        .filter(PRINTABLE_ASCII.asMatchPredicate().negate())
-        .ifPresent(value -> attributes.put(DISPOSITION, value));
+    for (String name : List.of(TYPE, ENCODING, DISPOSITION)) {
+      source.apply(name).filter(IS_NATIVE.negate()).ifPresent(value -> attributes.put(name, value));
+    }
     return attributes;
   }
 
@@ -154,11 +163,12 @@ final class ObjectHeaders {
     // A cache replaces its stored policy with that of a 304.
     headers.addAll(
         ObjectSandbox.headersFor(
-            request
-                .parameter("response-content-type")
-                .or(version.entry().metadata()::type)
-                .orElse("")));
+            request.parameter("response-content-type").or(() -> typeOf(version)).orElse("")));
     return headers;
+  }
+
+  private static Optional<String> typeOf(ObjectVersion version) {
+    return version.attributes().get(TYPE).or(version.entry().metadata()::type);
   }
 
   static HttpHeader lastModified(ObjectVersion version) {
@@ -169,10 +179,14 @@ final class ObjectHeaders {
   static List<HttpHeader> forContent(S3Request request, ObjectVersion version) {
     Metadata metadata = version.entry().metadata();
     List<HttpHeader> headers = new ArrayList<>();
-    header(request, "Content-Type", Optional.of(metadata.type().orElse("binary/octet-stream")))
+    header(request, "Content-Type", Optional.of(typeOf(version).orElse("binary/octet-stream")))
         .map(ObjectSandbox::safeType)
         .ifPresent(headers::add);
-    header(request, "Content-Encoding", metadata.encoding()).ifPresent(headers::add);
+    header(
+            request,
+            "Content-Encoding",
+            metadata.encoding().or(() -> version.attributes().get(ENCODING)))
+        .ifPresent(headers::add);
     header(
             request,
             "Content-Disposition",
@@ -206,7 +220,7 @@ final class ObjectHeaders {
   }
 
   private static String checked(String name, String value) {
-    if (value.chars().anyMatch(Character::isISOControl)) {
+    if (value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7f)) {
       throw Arguments.invalid(name + " must not contain control characters.");
     }
     return value;
