@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -217,10 +218,120 @@ final class S3OperationsTest {
     assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
   }
 
+  @Test
+  void anUnknownSubresourceIsNotTakenForItsObjectOrBucket() {
+    put("/plain/annotated", "old");
+    for (String target :
+        List.of(
+            "/annotated?annotation",
+            "/annotated?annotation=a",
+            "/annotated?ofTheFuture&name=a",
+            "?metadataJournalTable",
+            "?of-the-future")) {
+      for (String method : List.of("GET", "HEAD", "PUT", "POST", "DELETE")) {
+        assertThat(send(ADMIN, method, "/plain" + target, "").status())
+            .as("%s %s", method, target)
+            .isEqualTo(501);
+      }
+    }
+    String form = "Content-Type: multipart/form-data; boundary=edge";
+    assertError("NotImplemented", send(ADMIN, "POST", "/plain?annotation", "", form));
+    for (String query :
+        List.of("v2", "3f9a", "t=now", "response-content-language=", "versionId=null")) {
+      assertThat(get("/plain/annotated?" + query).text()).isEqualTo("old");
+    }
+    for (String query :
+        List.of(
+            "prefix=&delimiter=&marker=",
+            "list-type=2&continuation-token=&start-after=",
+            "versions&key-marker=&version-id-marker=",
+            "uploads&key-marker=&upload-id-marker=")) {
+      ok(get("/plain?" + query));
+    }
+  }
+
+  @Test
+  void aChecksumIsVerifiedOrRefused() {
+    put("/plain/summed", "old");
+    String upload = beginUpload(ADMIN, "/plain/summed");
+    put(upload + "&partNumber=1", "new");
+    String delete = "<Delete><Object><Key>summed</Key></Object></Delete>";
+    for (String claim :
+        List.of(
+            "x-amz-checksum-sha512: AAAA",
+            "x-amz-checksum-md5: AAAA",
+            "x-amz-checksum-xxhash64: AAAA",
+            "x-amz-checksum-algorithm: SHA512",
+            "x-amz-sdk-checksum-algorithm: SHA512")) {
+      for (Reply reply :
+          List.of(
+              send(ADMIN, "PUT", "/plain/summed", "new", claim),
+              send(
+                  ADMIN.sign(
+                      Mode.PRESIGNED, "PUT", "/plain/summed?" + claim.replace(": ", "="), "new")),
+              send(
+                  ADMIN,
+                  "PUT",
+                  "/plain/summed",
+                  "",
+                  SOURCE + "plain/summed",
+                  "x-amz-metadata-directive: REPLACE",
+                  claim),
+              send(ADMIN, "PUT", "/plain/summed?tagging", TAGGING, claim),
+              send(ADMIN, "POST", "/plain/summed?uploads", "", claim),
+              send(ADMIN, "PUT", upload + "&partNumber=1", "new", claim),
+              send(ADMIN, "POST", upload, partList("new"), claim),
+              send(ADMIN, "POST", "/plain?delete", delete, claim),
+              node.send(
+                  "PUT", "/mon/s3/plain/summed", "new", BEARER, "Ringo-Command: s3", claim))) {
+        assertError("NotImplemented", reply);
+      }
+    }
+    String listed =
+        partList("new").replace("</Part>", "<ChecksumSHA512>AAAA</ChecksumSHA512></Part>");
+    assertError("MalformedXML", send(ADMIN, "POST", upload, listed));
+    String presigned =
+        "/plain/summed?Content-MD5="
+            + PercentEncoding.encode(
+                Base64.getEncoder().encodeToString(Digests.md5().digest("old".getBytes(UTF_8))));
+    assertError("BadDigest", send(ADMIN.sign(Mode.PRESIGNED, "PUT", presigned, "new")));
+    assertThat(get("/plain/summed", "x-amz-checksum-mode: ENABLED").text()).isEqualTo("old");
+    ok(send(ADMIN.sign(Mode.PRESIGNED, "PUT", presigned, "old")));
+    ok(send(ADMIN, "DELETE", upload, ""));
+  }
+
+  @Test
+  void contentHeadersBeyondTheNativeLimitsAreKeptAndCopied() {
+    Map<String, String> headers =
+        Map.of(
+            "content-type", "application/pdf; name=\"\u00fc.pdf\"",
+            "content-disposition", "attachment; filename*=UTF-8''" + "%E6%97%A5".repeat(120),
+            "content-encoding", "gzip,\tx\u0085y");
+    String query =
+        headers.entrySet().stream()
+            .map(it -> it.getKey() + "=" + PercentEncoding.encode(it.getValue()))
+            .collect(Collectors.joining("&"));
+    ok(node.send("PUT", "/mon/s3/plain/odd?" + query, "v", BEARER, "Ringo-Command: s3"));
+    put("/plain/odd-copy", "", SOURCE + "plain/odd");
+    for (String key : List.of("odd", "odd-copy")) {
+      Reply reply = get("/plain/" + key);
+      headers.forEach(
+          (name, value) ->
+              assertThat(reply.header(name))
+                  .contains(new String(value.getBytes(UTF_8), ISO_8859_1)));
+    }
+    assertThat(node.send("GET", "/mon/data/plain/odd?latest", "", BEARER).header("content-type"))
+        .contains("application/pdf");
+  }
+
   /**
    * Occupies all threads of a dispatcher until the reply has begun, and returns the reply's body.
+   *
+   * @param refused requests that are sent first, and the statuses that they must get
    */
-  private static String whileStalled(String dispatcher, Signed request) {
+  private static String whileStalled(
+      String dispatcher, Signed request, Map<Signed, Integer> refused) {
+    Map<Wire, Integer> others = new HashMap<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     int threads =
         node.system
@@ -231,9 +342,16 @@ final class S3OperationsTest {
       for (int i = 0; i < threads; i++) {
         node.system.classicSystem().dispatchers().lookup(dispatcher).execute(resumed::join);
       }
+      refused.forEach(
+          (other, status) -> {
+            Wire connection = new Wire(node.s3Address());
+            others.put(connection, status);
+            connection.send(other.bytes());
+          });
       wire.send(request.bytes());
       assertThat(wire.readHead().headers()).containsEntry("x-accel-buffering", "no");
       resumed.complete(null);
+      others.forEach((other, status) -> assertThat(other.readHead().status()).isEqualTo(status));
       StringBuilder body = new StringBuilder();
       for (byte[] chunk = wire.readChunk(); chunk.length > 0; chunk = wire.readChunk()) {
         body.append(new String(chunk, ISO_8859_1));
@@ -241,11 +359,12 @@ final class S3OperationsTest {
       return body.toString();
     } finally {
       resumed.complete(null);
+      others.keySet().forEach(Wire::close);
     }
   }
 
   @Test
-  void aSlowCopyOrCompletionBeginsItsReplyEarly() {
+  void aSlowCopyOrCompletionBeginsItsReplyEarlyUnlessItIsRefused() throws IOException {
     String value = "v".repeat(300_000);
     put("/plain/slow", value);
     String source = SOURCE + "plain/slow";
@@ -253,12 +372,32 @@ final class S3OperationsTest {
     Signed copy = ADMIN.sign(Mode.HASHED, "PUT", "/plain/slow-copy", "", source);
     Signed part = ADMIN.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", "", source);
     Signed completion = ADMIN.sign(Mode.HASHED, "POST", upload, partList(value));
+    put("/plain/taken", "old");
+    SdkSigner adder = key("slow-adder", "read=plain&append=plain");
+    String own = beginUpload(adder, "/plain/taken");
+    ok(send(adder, "PUT", own + "&partNumber=1", "v"));
+    String foreign = beginUpload(ADMIN, "/plain/free");
+    put(foreign + "&partNumber=1", "v");
+    String ifAbsent = "If-None-Match: *";
+    Map<Signed, Integer> copies =
+        Map.of(
+            ADMIN.sign(Mode.HASHED, "PUT", "/plain/taken", "", source, ifAbsent), 412,
+            ADMIN.sign(Mode.HASHED, "PUT", "/plain/free", "", source, "If-Match: *"), 404,
+            adder.sign(Mode.HASHED, "PUT", "/plain/taken", "", source), 403);
+    Map<Signed, Integer> parts =
+        Map.of(adder.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", "", source), 403);
+    Map<Signed, Integer> completions =
+        Map.of(
+            ADMIN.sign(Mode.HASHED, "POST", own, partList("v"), ifAbsent), 412,
+            adder.sign(Mode.HASHED, "POST", own, partList("v")), 403,
+            adder.sign(Mode.HASHED, "POST", foreign, partList("v")), 403);
 
-    assertThat(whileStalled("ringo.value.dispatcher", copy)).contains("<CopyObjectResult");
-    assertThat(whileStalled("ringo.value.dispatcher", part)).contains("<CopyPartResult");
-    assertThat(whileStalled("ringo.store.dispatcher", completion))
+    assertThat(whileStalled("ringo.value.dispatcher", copy, copies)).contains("<CopyObjectResult");
+    assertThat(whileStalled("ringo.value.dispatcher", part, parts)).contains("<CopyPartResult");
+    assertThat(whileStalled("ringo.store.dispatcher", completion, completions))
         .contains("<CompleteMultipartUploadResult");
     assertThat(get("/plain/slow-parts").text()).isEqualTo(value);
+    List.of(own, foreign).forEach(it -> ok(send(ADMIN, "DELETE", it, "")));
   }
 
   @Test
