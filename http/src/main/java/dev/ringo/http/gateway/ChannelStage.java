@@ -229,6 +229,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     @Override
     public void postStop() {
       discard();
+      connection.stop();
       if (!isLast) {
         channel.eventLoop().execute(() -> reset(channel));
       }

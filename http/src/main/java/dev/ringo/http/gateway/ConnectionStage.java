@@ -88,6 +88,11 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     }
 
     @Override
+    public boolean hasSmallerShare() {
+      return connection.hasSmallerShare();
+    }
+
+    @Override
     public void closeAfterReply() {
       last = true;
     }

@@ -48,7 +48,7 @@ final class Connections {
 
     /** Returns the number of all connections, so that new ones always have room to authenticate. */
     int total() {
-      return admitted + Math.max(16, Math.min(MAX_SPARE, admitted));
+      return admitted + Math.max(16, Math.min(MAX_SPARE, admitted / 2));
     }
   }
 
@@ -178,7 +178,7 @@ final class Connections {
     }
   }
 
-  /** One connection. It counts until its socket is closed and its last request has ended. */
+  /** One connection. It counts until its socket, its stream and its last request have ended. */
   final class Connection {
 
     private final Runnable reset;
@@ -191,6 +191,7 @@ final class Connections {
     private volatile String token;
 
     private boolean hasClosed;
+    private boolean hasStopped;
 
     /** Null once the connection no longer counts. */
     private Share share;
@@ -212,6 +213,12 @@ final class Connections {
         token = name;
         join(byToken.computeIfAbsent(name, any -> new Share()));
         return true;
+      }
+    }
+
+    boolean hasSmallerShare() {
+      synchronized (Connections.this) {
+        return isOpen && byToken.values().stream().anyMatch(other -> other.size > share.size);
       }
     }
 
@@ -304,6 +311,16 @@ final class Connections {
       }
     }
 
+    /** Must be called when the stream has stopped. In a flood, that can lag far behind. */
+    void stop() {
+      synchronized (Connections.this) {
+        hasStopped = true;
+        if (!isOpen) {
+          onClosed();
+        }
+      }
+    }
+
     private void onClosed() {
       synchronized (Connections.this) {
         if (share == null) {
@@ -311,7 +328,7 @@ final class Connections {
         }
         share.open.remove(this);
         settle();
-        if (hasClosed && requestBytes == 0) {
+        if (hasClosed && hasStopped && requestBytes == 0 && charged == 0) {
           leave();
           if (count-- == limits.total() + MAX_CLOSING) {
             ports.forEach(accepts -> accepts.accept(true));

@@ -141,7 +141,7 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
 
     @Override
     public void onHead(RawHead head) {
-      turns.putHead(head);
+      discards |= !turns.putHead(head);
       isLastRequest = head.isLast();
       output = head.substitute(port.confirmsEmptyBodies());
     }

@@ -171,6 +171,6 @@ public record GatewaySettings(
   /** Each connection has a socket and perhaps the file of an upload. A spare one has no file. */
   static long connectionsFor(long descriptors, long forDataFiles) {
     long free = descriptors - forDataFiles - Math.min(RESERVED_DESCRIPTORS, descriptors / 4);
-    return Math.max(free / 3, (free - Connections.Limits.MAX_SPARE) / 2);
+    return Math.max(free * 2 / 5, (free - Connections.Limits.MAX_SPARE) / 2);
   }
 }

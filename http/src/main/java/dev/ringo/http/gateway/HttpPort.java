@@ -52,6 +52,12 @@ final class HttpPort {
   /** How often a blocked write is tried again within the idle timeout. */
   private static final int WRITE_PROBES = 8;
 
+  /**
+   * Netty's 16 create more work than the actors on its threads can do in a turn. A flood would then
+   * queue up in front of the replicas instead of in the listen backlog.
+   */
+  private static final int ACCEPTS_PER_TURN = 1;
+
   private final GatewaySettings settings;
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
@@ -95,6 +101,8 @@ final class HttpPort {
     return bound;
   }
 
+  /** Sets the number of accepts by a deprecated option, as its successor needs an allocator. */
+  @SuppressWarnings("deprecation")
   private ChannelFuture listen(String host, int port) {
     ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
@@ -108,6 +116,7 @@ final class HttpPort {
             .group(threads)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, server.getBacklog())
+            .option(ChannelOption.MAX_MESSAGES_PER_READ, ACCEPTS_PER_TURN)
             .childOption(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             // A client may half-close the connection and still wait for replies.

@@ -15,6 +15,9 @@ interface PortHandler {
      */
     boolean admit(String token);
 
+    /** Whether the connection is open, and another token has more connections than its own. */
+    boolean hasSmallerShare();
+
     /** Closes the connection after the reply, and starts none of its later requests. */
     void closeAfterReply();
   }

@@ -187,13 +187,16 @@ final class RequestHandler implements PortHandler {
 
   /** At the connection limit, only requests for data are refused, so that operators get through. */
   private Operation admit(Call call, Client client) {
-    if (call.route().isPublic()
-        || client.admit(call.caller().name())
-        || !call.route().isForData()) {
+    if (call.route().isPublic()) {
       return operation(call);
+    } else if (!client.admit(call.caller().name()) && call.route().isForData()) {
+      client.closeAfterReply();
+      return Operation.reply(Replies.tooManyConnections(maxConnections));
     }
-    client.closeAfterReply();
-    return Operation.reply(Replies.tooManyConnections(maxConnections));
+    Operation operation = operation(call);
+    return call.isGet() && !operation.readsBody()
+        ? () -> BusyReads.run(operation, client)
+        : operation;
   }
 
   private Operation operation(Call call) {

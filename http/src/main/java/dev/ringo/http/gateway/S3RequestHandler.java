@@ -12,6 +12,7 @@ import dev.ringo.http.auth.AccessKeys;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequestId;
@@ -285,7 +286,8 @@ final class S3RequestHandler implements PortHandler {
           .thenCompose(
               allowed -> {
                 admit(grant);
-                return operation.run(allowed, id.text());
+                Operation run = () -> operation.run(allowed, id.text());
+                return request.isRead() ? BusyReads.run(run, client) : run.execute();
               })
           .thenApply(
               reply -> {

@@ -13,12 +13,14 @@ final class Turns {
   private boolean isReplyUnwritten;
   private Runnable whenWritten;
 
-  /** Keeps the head of the request that goes to the parser next. */
-  void putHead(RawHead next) {
-    if (head != null) {
-      throw new IllegalStateException("Akka HTTP has skipped a request");
-    }
-    head = next;
+  /**
+   * Keeps the head of the request that goes to the parser next. Returns false if the last one never
+   * arrived, because Akka HTTP is closing the connection and discards its input.
+   */
+  boolean putHead(RawHead next) {
+    boolean wasTaken = head == null;
+    head = wasTaken ? next : head;
+    return wasTaken;
   }
 
   RawHead takeHead() {

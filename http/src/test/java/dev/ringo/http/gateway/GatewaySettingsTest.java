@@ -30,11 +30,11 @@ final class GatewaySettingsTest {
     assertThat(settings.server().getBacklog()).isEqualTo(4096);
     assertThat(settings.headTimeout()).isEqualTo(Duration.ofSeconds(20));
     assertThat(settings.connections().total())
-        .isEqualTo(settings.maxConnections() + Math.min(1024, settings.maxConnections()));
+        .isEqualTo(settings.maxConnections() + Math.min(1024, settings.maxConnections() / 2));
   }
 
   @ParameterizedTest
-  @CsvSource({"256, 35", "1024, 142", "2048, 284", "4096, 569", "65536, 20821"})
+  @CsvSource({"256, 42", "1024, 170", "2048, 341", "4096, 682", "65536, 20821"})
   void aLowLimitOnOpenFilesLeavesRoomForConnections(int files, int expected) {
     assertThat(GatewaySettings.connectionsFor(files, files / 3)).isEqualTo(expected);
     int sockets = new Connections.Limits(expected, 0).total();

@@ -133,6 +133,11 @@ final class RealNode implements AutoCloseable {
     return Tokens.get(system).first().toCompletableFuture().join();
   }
 
+  /** Returns the number of times that a key has been looked up. */
+  long gets() {
+    return Services.of(system).reads().stats().chunkReads();
+  }
+
   Connections connections() {
     return gateway.connections();
   }

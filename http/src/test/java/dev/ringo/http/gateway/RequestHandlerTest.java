@@ -37,6 +37,11 @@ final class RequestHandlerTest {
         }
 
         @Override
+        public boolean hasSmallerShare() {
+          return false;
+        }
+
+        @Override
         public void closeAfterReply() {}
       };
 

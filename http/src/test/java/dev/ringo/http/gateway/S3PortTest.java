@@ -228,6 +228,31 @@ final class S3PortTest {
     node.eventually(() -> assertThat(node.budgets.watches().used()).isZero());
   }
 
+  @Test
+  void onlyTheTokenWithMostConnectionsIsToldThatTheNodeIsBusy() throws IOException {
+    SdkSigner hog = key("hog", "read=bucket");
+    send(node, ADMIN.sign(Mode.HASHED, "PUT", "/bucket/contended", "v".repeat(100_000)));
+    Signed get = hog.sign(Mode.HASHED, "GET", "/bucket/contended", "");
+    List<Wire> wires = new ArrayList<>();
+    long all = node.budgets.replies().limit();
+    node.budgets.replies().forceAcquire(all);
+    try {
+      for (int i = 0; i < 10; i++) {
+        wires.add(new Wire(node.s3Address()));
+        wires.get(i).send(get.bytes());
+      }
+      wires.forEach(wire -> assertError("SlowDown", wire.read()));
+      long refusals = node.gets();
+      wires.add(new Wire(node.s3Address()));
+      wires.get(10).send(ADMIN.sign(Mode.HASHED, "GET", "/bucket/contended", "").bytes());
+      node.eventually(() -> assertThat(node.gets()).isGreaterThan(refusals + 2));
+    } finally {
+      node.budgets.replies().release(all);
+    }
+    assertThat(wires.get(10).read().status()).isEqualTo(200);
+    wires.forEach(Wire::close);
+  }
+
   private static int follow(Wire wire, String token) {
     wire.head("GET", "/mon/data/shared?follow", token);
     return wire.readHead().status();

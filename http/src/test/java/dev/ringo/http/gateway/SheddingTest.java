@@ -39,7 +39,7 @@ final class SheddingTest {
   @Test
   void aFloodDisplacesItselfOldestFirst() {
     fill("app", LIMIT);
-    for (int i = 0; i < LIMIT + 2; i++) {
+    for (int i = 0; i < 16 + 2; i++) {
       open("flood" + i);
     }
 
@@ -120,6 +120,7 @@ final class SheddingTest {
       Connection gone = open("gone" + i);
       gone.beginRequest(100_000);
       gone.close();
+      gone.stop();
       assertThat(i).isLessThan(100);
     }
     assertThat(connections.bufferedBytes()).isGreaterThan(MEGABYTE);
@@ -152,6 +153,8 @@ final class SheddingTest {
 
     open.forEach(Connection::close);
     open.forEach(Connection::endRequest);
+    assertThat(all.count()).isEqualTo(open.size());
+    open.forEach(Connection::stop);
 
     assertThat(all.count()).isZero();
     assertThat(all.bufferedBytes()).isZero();

@@ -134,7 +134,7 @@ final class TortureIT {
 
   private static List<String> errors(ProcessNode node) {
     try (Stream<String> lines = node.log().lines()) {
-      return lines.filter(line -> line.matches("\\S+ ERROR .*")).toList();
+      return lines.filter(line -> line.contains(" ERROR ")).toList();
     }
   }
 }
