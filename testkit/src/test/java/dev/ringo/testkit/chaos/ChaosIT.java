@@ -37,6 +37,20 @@ final class ChaosIT {
   }
 
   @Test
+  void nothingIsLostWhenAllNodesLosePowerUnderLoad(@TempDir Path data) throws IOException {
+    LoopDisks.whyUnsupported(data).ifPresent(Assumptions::abort);
+    String report =
+        assertGuaranteesHold(
+            "chaos-short",
+            "--tables --s3 --faults POWER_CUT --nodes 3 --domains 2 --minutes 0.25 --every 7",
+            "--min-faults=1",
+            "--settle=10",
+            "--data",
+            data.toString());
+    assertThat(report).contains("power cuts discard unsynced writes", "POWER_CUT=");
+  }
+
+  @Test
   @Tag("nightly")
   void nothingIsLostInPowerCutsAndFaultsOfTwoNodes(@TempDir Path data) {
     assertGuaranteesHold(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Cuts the power right after each kind of change. There is one replica, because repair from another
  * would hide a missing fsync.
  */
-@Tag("nightly")
+@Tag("system")
 final class DurabilityIT {
   private static final String DOMAIN = "/mon/data/domain";
   private static final String TABLE = "/mon/table/table";
@@ -66,11 +66,24 @@ final class DurabilityIT {
   }
 
   @Test
-  void aPutSurvivesOnlyWithTheFsyncOfTheCommitLog() {
+  void writesSurviveOnlyWithTheFsyncOfTheCommitLog() {
+    String large = "large".repeat(600_000);
+    client.ok("PUT", "/bucket", "");
+    client.ok("PUT", "/bucket/large", large);
+    client.ok("POST", DOMAIN + "/large", large);
+    // The small values come last, so that no seal of a chunk syncs them.
+    client.ok("PUT", "/bucket/small", "value");
+    client.ok("PUT", TABLE + "/key", "value");
     client.ok("POST", DOMAIN + "/synced", "value");
     cutPower();
     assertThat(client.get(DOMAIN + "/synced")).isEqualTo("5 ok value");
+    assertThat(client.get(TABLE + "/key")).isEqualTo("value");
+    assertThat(client.get("/bucket/small")).isEqualTo("value");
+    for (String path : List.of("/bucket/large", DOMAIN + "/large?single")) {
+      assertThat(client.get(path).equals(large)).as(path).isTrue();
+    }
 
+    // Shows that a cut loses what was not synced.
     faults.skipSyncs(directory().resolve("commit-0"));
     faults.skipSyncs(directory().resolve("commit-1"));
     client.ok("POST", DOMAIN + "/unsynced", "value");
@@ -79,6 +92,7 @@ final class DurabilityIT {
   }
 
   @Test
+  @Tag("nightly")
   void aTableSurvivesItsCompaction() {
     write("PUT", TABLE + "/", "overwritten");
     write("PUT", TABLE + "/", "second");
@@ -94,6 +108,7 @@ final class DurabilityIT {
   }
 
   @Test
+  @Tag("nightly")
   void aMultipartUploadSurvivesBeforeAndAfterItsCompletion() {
     CheckedBucket bucket = new CheckedBucket(client, "bucket", List.of("p".repeat(5 << 20), "end"));
     bucket.prepare("first");
@@ -104,6 +119,7 @@ final class DurabilityIT {
   }
 
   @Test
+  @Tag("nightly")
   void aBucketSurvivesItsCompaction() {
     client.ok("PUT", "/bucket", "");
     for (int key = 0; key < KEYS; key++) {
@@ -121,6 +137,7 @@ final class DurabilityIT {
   }
 
   @Test
+  @Tag("nightly")
   void anErasedKeyStaysErased() {
     client.ok("POST", DOMAIN + "/person", "secret in a sealed chunk");
     client.ok("POST", DOMAIN + "/person", "secret in a blob".repeat(20_000));
@@ -140,6 +157,7 @@ final class DurabilityIT {
   }
 
   @Test
+  @Tag("nightly")
   void movedReplicasSurviveOnceTheirSourceHasLeft() {
     write("POST", DOMAIN + "/", "moved");
     write("PUT", TABLE + "/", "moved");
