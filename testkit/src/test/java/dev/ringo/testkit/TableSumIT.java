@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thousand updates of one number through five nodes, two of which are killed as its owners. */
-@Tag("system")
+@Tag("nightly")
 final class TableSumIT {
 
   private static final int NODES = 5;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * A domain with three replicas in memory that loses all but one, simultaneously or one by one, or
  * gets a node back without its memory. Acknowledged entries stay, and the domain serves again.
  */
-@Tag("system")
+@Tag("nightly")
 final class LossIT {
 
   private static final String DOMAIN = "loss";

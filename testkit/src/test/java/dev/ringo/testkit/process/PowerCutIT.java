@@ -92,6 +92,7 @@ final class PowerCutIT {
   }
 
   @Test
+  @Tag("nightly")
   void threeOfFiveServe() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-5"))) {
       cutPower(cluster, 5, () -> {});

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes on disk with small chunks, which are all killed simultaneously under load and
  * restarted. {@code -Dringo.restart.rounds=20} sets the number of rounds.
  */
-@Tag("system")
+@Tag("nightly")
 final class RestartIT {
 
   private static final int ROUNDS = Integer.getInteger("ringo.restart.rounds", 1);
