@@ -28,7 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # scripts/test-upgrade builds an earlier release.
+          # scripts/test-upgrade builds earlier releases.
           fetch-depth: 0
       - name: Allow unprivileged user namespaces, for the test of the container image
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
