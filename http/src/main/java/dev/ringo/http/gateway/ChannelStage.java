@@ -82,6 +82,8 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     /** Whether received bytes are dropped; guarded by this. */
     private boolean discards;
 
+    private volatile boolean hasDemand;
+
     /** Set during a write, after which the stage itself checks whether the channel is writable. */
     private volatile boolean isWriting;
 
@@ -96,7 +98,6 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     public void preStart() {
       channel.pipeline().addLast(new Events());
       channel.closeFuture().addListener(end -> closed.invoke(Done.getInstance()));
-      channel.config().setAutoRead(true);
       pull(in);
     }
 
@@ -107,7 +108,12 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     private synchronized void count(int bytes) {
       bufferedBytes += bytes;
       connection.addBuffered(bytes);
-      channel.config().setAutoRead(discards || bufferedBytes <= MAX_BUFFERED_BYTES);
+      // Until it has authenticated, a connection is read only on demand, so that it holds little.
+      boolean hasRoom =
+          connection.isPending()
+              ? hasDemand && bufferedBytes == 0
+              : bufferedBytes <= MAX_BUFFERED_BYTES;
+      channel.config().setAutoRead(discards || hasRoom);
     }
 
     private synchronized boolean keep(int bytes) {
@@ -134,6 +140,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
     private void pass(ByteString bytes) {
       push(out, bytes);
+      hasDemand = false;
       count(-bytes.size() - PIECE_OVERHEAD);
     }
 
@@ -141,6 +148,8 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     public void onPull() {
       ByteString next = buffered.poll();
       if (next == null) {
+        hasDemand = true;
+        count(0);
         return;
       }
       pass(next);

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
  */
 final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
-  /** The memory in bytes of the streams that read a body, and of the fields of a form. */
-  private static final int STREAMED_BODY_BYTES = 96 * 1024;
+  /** The memory in bytes of the streams that read a body. */
+  private static final int STREAMED_BODY_BYTES = 16 * 1024;
 
   private final Connections connections;
   private final Connections.Connection connection;
@@ -85,6 +85,11 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     @Override
     public boolean admit(String token) {
       return connection.admit(token);
+    }
+
+    @Override
+    public void hold(int bytes) {
+      connection.addToRequest(bytes);
     }
 
     @Override

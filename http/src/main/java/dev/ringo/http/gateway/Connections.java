@@ -31,6 +31,9 @@ final class Connections {
   /** Buffers up to this size are part of a connection's fixed size, and need no lock. */
   static final int FREE_BYTES = 6 * 1024;
 
+  /** An ordinary request holds less until it has authenticated. Larger holders go first. */
+  private static final int MODEST_BYTES = 64 * 1024;
+
   /** Connections that may be accepted while those that were shed for them are still closing. */
   private static final int MAX_CLOSING = 32;
 
@@ -148,7 +151,11 @@ final class Connections {
       if (loser.buffering.isEmpty()) {
         return;
       }
-      loser.buffering.iterator().next().shed();
+      loser.buffering.stream()
+          .filter(it -> it.charged > MODEST_BYTES)
+          .findFirst()
+          .orElse(loser.buffering.iterator().next())
+          .shed();
     }
   }
 
@@ -216,6 +223,10 @@ final class Connections {
       }
     }
 
+    boolean isPending() {
+      return token == null;
+    }
+
     boolean hasSmallerShare() {
       synchronized (Connections.this) {
         return isOpen && byToken.values().stream().anyMatch(other -> other.size > share.size);
@@ -257,9 +268,13 @@ final class Connections {
      */
     boolean beginRequest(long size) {
       lastUsedNanos = System.nanoTime();
-      requestBytes = size;
-      addBuffered(0);
+      addToRequest(size);
       return isOpen;
+    }
+
+    void addToRequest(long size) {
+      requestBytes = requestBytes + size;
+      addBuffered(0);
     }
 
     void endRequest() {

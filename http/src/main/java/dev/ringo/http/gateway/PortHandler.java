@@ -15,6 +15,9 @@ interface PortHandler {
      */
     boolean admit(String token);
 
+    /** Charges the connection for memory that no other budget counts, until the reply. */
+    void hold(int bytes);
+
     /** Whether the connection is open, and another token has more connections than its own. */
     boolean hasSmallerShare();
 

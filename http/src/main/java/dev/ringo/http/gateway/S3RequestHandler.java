@@ -220,6 +220,7 @@ final class S3RequestHandler implements PortHandler {
     }
 
     private CompletionStage<HttpResponse> upload(RequestHead head) {
+      client.hold(FormUpload.MAX_HELD_BYTES);
       FormUpload upload = new FormUpload(context, http, head, head.bucket(hosts));
       form = Optional.of(upload);
       return upload

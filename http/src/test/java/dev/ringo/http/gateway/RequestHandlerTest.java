@@ -42,6 +42,9 @@ final class RequestHandlerTest {
         }
 
         @Override
+        public void hold(int bytes) {}
+
+        @Override
         public void closeAfterReply() {}
       };
 

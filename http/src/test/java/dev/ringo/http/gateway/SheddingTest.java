@@ -113,6 +113,16 @@ final class SheddingTest {
   }
 
   @Test
+  void anOrdinaryRequestOutlastsAFloodOfLargeHeads() {
+    open("ordinary").beginRequest(30_000);
+    for (int i = 0; i < 30; i++) {
+      open("flood").addBuffered(MEGABYTE);
+    }
+
+    assertThat(shed).isNotEmpty().containsOnly("flood");
+  }
+
+  @Test
   void requestsOfClosedConnectionsStillCountAndPauseThePorts() {
     List<Boolean> accepts = new ArrayList<>();
     connections.addPort(accepts::add);

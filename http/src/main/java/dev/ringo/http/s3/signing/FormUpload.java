@@ -39,6 +39,9 @@ import java.util.stream.Collectors;
  */
 public final class FormUpload {
 
+  /** The memory of a form's fields, and of the input that is being parsed. */
+  public static final int MAX_HELD_BYTES = 96 * 1024;
+
   /** The fields that stand for headers, including those that a put refuses. */
   private static final Pattern HEADER =
       Pattern.compile(
