@@ -50,8 +50,8 @@ public record GatewaySettings(
     S3Settings s3,
     ServerSettings server) {
 
-  /** Memory of an idle connection in bytes, encrypted or not. */
-  private static final int CONNECTION_BYTES = 24 * 1024;
+  /** The measured 25 kB of an idle connection with TLS, and its free buffers. */
+  private static final int CONNECTION_BYTES = 32 * 1024;
 
   /** For the JVM, the cluster's connections and open chunks, or a quarter of a lower limit. */
   private static final int RESERVED_DESCRIPTORS = 1024;
@@ -105,7 +105,9 @@ public record GatewaySettings(
     long drain = http.getBytes("drain-limit");
     section.require(drain >= 0, "drain-limit", "0 or more");
     Timeouts timeouts = timeouts(section);
-    long affordable = Math.min(connectionMemory / CONNECTION_BYTES, connectionsForDescriptors());
+    long inMemory = connectionMemory / CONNECTION_BYTES;
+    long admitted = Math.max(inMemory * 2 / 3, inMemory - Connections.Limits.MAX_SPARE);
+    long affordable = Math.min(admitted, connectionsForDescriptors());
     ServerSettings server = server(config, values.max() + drain);
     Duration idle = section.positive("server.idle-timeout");
     Duration heartbeat = section.positive("heartbeat-interval");

@@ -49,7 +49,7 @@ final class GatewaySettingsTest {
 
   @Test
   void memoryLimitsTheConnections() {
-    assertThat(settings("ringo.http.connection-memory = 240 KiB").maxConnections()).isEqualTo(10);
+    assertThat(settings("ringo.http.connection-memory = 480 KiB").maxConnections()).isEqualTo(10);
     assertThat(settings("ringo.http.connection-memory = 1").maxConnections()).isEqualTo(1);
     assertThat(settings("ringo.http.max-connections = 5").maxConnections()).isEqualTo(5);
   }
