@@ -1,8 +1,11 @@
 package dev.ringo.objects;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
 import dev.ringo.format.file.MetadataCodec;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +21,9 @@ import java.util.function.Predicate;
  * For that, the last entry that supersedes others always stays. Pure; not thread-safe.
  */
 public final class DeadEntries {
+  /** Fits the metadata of ordinary tags, locks and uploads. Larger ones could store data. */
+  private static final int MAX_BOOKKEEPING_BYTES = 1024;
+
   /** The origins of the candidates, and the ids of the versions and uploads that they refer to. */
   private final Set<EntryId> subjects = new HashSet<>();
 
@@ -57,15 +63,25 @@ public final class DeadEntries {
   }
 
   /**
-   * Whether the current entry of a scan records a deletion. Every put passes here, so most are
-   * ruled out without parsing their metadata.
+   * Whether the current entry of a scan is exempt from quotas: the record of a deletion, or a small
+   * update or manifest. These outlast their objects, and would fill an empty bucket's quota. Every
+   * put passes here, so most are ruled out without parsing their metadata.
    */
   public static boolean isBookkeeping(EntryScan scan) {
+    Predicate<Frame> mayMatch =
+        metadata ->
+            scan.frame().valueLength() == 0
+                || new String(metadata.value(), ISO_8859_1).contains(EntryKind.MANIFEST.name());
     try {
       return scan.metadataFrame()
-          .filter(any -> scan.frame().valueLength() == 0)
-          .map(metadata -> Attributes.of(MetadataCodec.fromFrame(metadata)))
-          .filter(entry -> isTombstone(entry) && entry.kind() != EntryKind.UPDATE)
+          .filter(mayMatch)
+          .filter(
+              metadata ->
+                  switch (Attributes.of(MetadataCodec.fromFrame(metadata)).kind()) {
+                    case REMOVAL, DELETION, ABORT -> true;
+                    case UPDATE, MANIFEST -> metadata.valueLength() <= MAX_BOOKKEEPING_BYTES;
+                    case VALUE, MARKER, PART, UPLOAD -> false;
+                  })
           .isPresent();
     } catch (DamagedEntryException | IllegalArgumentException e) {
       return false;

@@ -198,19 +198,27 @@ final class DeadEntriesTest {
   }
 
   @Test
-  void onlyTheRecordsOfDeletionsAreBookkeeping() {
+  void onlyDeletionsAndSmallUpdatesAndManifestsAreBookkeeping() {
     for (EntryKind kind : EntryKind.values()) {
-      byte[] value = new byte[kind.hasContent() || kind == EntryKind.PART ? 1 : 0];
-      Attributes attributes = Attributes.of(kind).withEtag("MANIFEST");
-      ByteArrayOutputStream entry = new ByteArrayOutputStream();
-      entry.writeBytes(MetadataCodec.toFrame(attributes.applyTo(Metadata.NONE)));
-      entry.writeBytes(Frame.encode(new EntryId(1), 0, new byte[1], value));
-      EntryScan scan = new EntryScan(entry.toByteArray(), 0);
-      scan.next();
-      assertThat(DeadEntries.isBookkeeping(scan))
+      Attributes small = Attributes.of(kind).withEtag("MANIFEST");
+      assertThat(isBookkeeping(small))
           .as(kind.name())
+          .isEqualTo(kind == EntryKind.MANIFEST || DeadEntries.isTombstone(small));
+      assertThat(isBookkeeping(small.withTags(Map.of("a", "b".repeat(1024)))))
+          .as("large " + kind)
           .isEqualTo(
               kind == EntryKind.REMOVAL || kind == EntryKind.DELETION || kind == EntryKind.ABORT);
     }
+  }
+
+  private static boolean isBookkeeping(Attributes attributes) {
+    EntryKind kind = attributes.kind();
+    byte[] value = new byte[kind.hasContent() || kind == EntryKind.PART ? 1 : 0];
+    ByteArrayOutputStream entry = new ByteArrayOutputStream();
+    entry.writeBytes(MetadataCodec.toFrame(attributes.applyTo(Metadata.NONE)));
+    entry.writeBytes(Frame.encode(new EntryId(1), 0, new byte[1], value));
+    EntryScan scan = new EntryScan(entry.toByteArray(), 0);
+    scan.next();
+    return DeadEntries.isBookkeeping(scan);
   }
 }

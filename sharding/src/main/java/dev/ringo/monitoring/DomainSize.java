@@ -8,7 +8,7 @@ import dev.ringo.storage.log.LocalLog;
  * The entries of a domain, or the keys of a table, and their bytes, counting one replica of each
  * chunk.
  *
- * @param bytes of keys and values, without the records of deletions
+ * @param bytes of keys and values, without those that deleting objects cannot free
  * @param chunks number of chunks counted
  */
 public record DomainSize(DomainName domain, long entries, long bytes, long chunks) {

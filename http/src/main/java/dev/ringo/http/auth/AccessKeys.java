@@ -126,7 +126,7 @@ public record AccessKeys(Access access) {
     AccessRecord.of(request).filter(any -> isKnown).ifPresent(it -> it.claimedToken = keyId);
     throw isKnown
         ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
-            "The signature is wrong. Check the secret access key.")
+            "The signature is wrong. Check the secret access key, and that the request has the headers that were signed, such as Content-Type.")
         : S3Error.INVALID_ACCESS_KEY_ID.exception(
             "This access key is unknown or has been revoked.");
   }

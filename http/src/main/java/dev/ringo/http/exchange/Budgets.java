@@ -13,15 +13,12 @@ import dev.ringo.model.ValueLimits;
 public record Budgets(
     ByteBudget uploads, ByteBudget replies, ByteBudget blocks, ByteBudget watches) {
 
-  /**
-   * Returns a token's views of these budgets. It must fit one value. Downloads take turns with the
-   * blocks, so they need no shares.
-   */
+  /** Returns a token's views of these budgets. Each upload of one value fits. */
   public Budgets shareOf(String token) {
     return new Budgets(
         uploads.shareOf(token, ValueLimits.MAX_INLINE),
         replies.shareOf(token, 0),
-        blocks,
+        blocks.shareOf(token, 0),
         watches.shareOf(token, 0));
   }
 }

@@ -39,9 +39,11 @@ public final class Replies {
       json(StatusCodes.REQUEST_TIMEOUT, "Request timeout");
   static final HttpResponse EMPTY_RING = json(StatusCodes.SERVICE_UNAVAILABLE, "Empty ring");
   public static final HttpResponse DOMAIN_EXISTS =
-      json(StatusCodes.OK, List.of("error", "domain already exists"));
+      json(StatusCodes.OK, List.of("error", "domain already exists"))
+          .addAttribute(AccessRecord.ERROR, "domain-exists");
   static final HttpResponse NO_DOMAIN =
-      json(StatusCodes.OK, List.of("error", "Domain doesn't exist"));
+      json(StatusCodes.OK, List.of("error", "Domain doesn't exist"))
+          .addAttribute(AccessRecord.ERROR, "no-such-domain");
 
   public static final HttpResponse ALIVE = json(StatusCodes.OK, "alive");
 
@@ -157,7 +159,7 @@ public final class Replies {
   }
 
   public static String connectionLimit(int limit) {
-    return "This node has reached its limit of %d connections. Try another node, or try again later."
+    return "This node has reached its limit of %d connections. Keep fewer open, or try another node."
         .formatted(limit);
   }
 

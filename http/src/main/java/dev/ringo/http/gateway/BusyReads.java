@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The store's limits on reads in flight know no tokens. So only the token with most connections is
- * told that the node is busy, and the reads of others are tried again for some seconds.
+ * The store's limits on reads in flight know no tokens. So only the token with most requests in
+ * flight is told that the node is busy, and the reads of others are tried again for some seconds.
  */
 final class BusyReads {
 

@@ -108,11 +108,10 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     private synchronized void count(int bytes) {
       bufferedBytes += bytes;
       connection.addBuffered(bytes);
-      // Until it has authenticated, a connection is read only on demand, so that it holds little.
       boolean hasRoom =
-          connection.isPending()
-              ? hasDemand && bufferedBytes == 0
-              : bufferedBytes <= MAX_BUFFERED_BYTES;
+          connection.mayReadAhead()
+              ? bufferedBytes <= MAX_BUFFERED_BYTES
+              : hasDemand && bufferedBytes == 0;
       channel.config().setAutoRead(discards || hasRoom);
     }
 

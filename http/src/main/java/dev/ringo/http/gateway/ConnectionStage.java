@@ -62,9 +62,11 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     /** Null unless a request waits for the previous reply. */
     private HttpRequest waiting;
 
-    /** Null unless a request is being handled. */
-    private CompletionStage<HttpResponse> busy;
+    /** The reply to the last request. A copy continues after its reply has begun. */
+    private CompletionStage<HttpResponse> reply =
+        CompletableFuture.completedFuture(HttpResponse.create());
 
+    private boolean busy;
     private boolean streaming;
     private volatile boolean last;
 
@@ -75,11 +77,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
     @Override
     public void postStop() {
-      if (busy == null) {
-        connection.endRequest();
-      } else {
-        busy.thenRun(connection::endRequest);
-      }
+      reply.thenCompose(AccessRecord::errorOf).thenRun(connection::endRequest);
     }
 
     @Override
@@ -118,36 +116,33 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
         return;
       }
       RawHead head = turns.takeHead();
-      HttpRequest request = log.onRequest(waiting);
+      HttpRequest request = waiting;
       waiting = null;
       int bodyBytes = request.entity().isStrict() ? (int) head.length() : STREAMED_BODY_BYTES;
-      boolean isOpen = connection.beginRequest(head.memory() + bodyBytes);
-      CompletionStage<HttpResponse> reply;
-      if (isOpen && turns.fault().isEmpty()) {
-        reply = handler.handle(head, request, this);
-      } else {
+      if (!connection.beginRequest(head.memory() + bodyBytes)) {
+        // The socket is closed, so the reply only ends the stream.
         last = true;
-        reply = CompletableFuture.completedFuture(refusal());
+        onReply(HttpResponse.create());
+        return;
       }
-      AccessRecord.of(request).ifPresent(it -> reply.thenAccept(it.reply::complete));
-      CompletableFuture<HttpResponse> now = reply.toCompletableFuture();
-      if (now.isDone()) {
-        onReply(now.join());
+      HttpRequest logged = log.onRequest(request);
+      last = turns.fault().isPresent();
+      CompletionStage<HttpResponse> next =
+          last
+              ? CompletableFuture.completedFuture(Replies.notStored(turns.fault().get().reply()))
+              : handler.handle(head, logged, this);
+      AccessRecord.of(logged).ifPresent(it -> next.thenAccept(it.reply::complete));
+      reply = next;
+      busy = !next.toCompletableFuture().isDone();
+      if (busy) {
+        next.whenComplete((response, never) -> replied.invoke(response));
       } else {
-        busy = reply;
-        reply.whenComplete((response, never) -> replied.invoke(response));
+        onReply(next.toCompletableFuture().join());
       }
-    }
-
-    private HttpResponse refusal() {
-      return turns
-          .fault()
-          .map(fault -> Replies.notStored(fault.reply()))
-          .orElseGet(() -> Replies.tooManyConnections(connections.limits().admitted()));
     }
 
     private void onReply(HttpResponse response) {
-      busy = null;
+      busy = false;
       if (connections.areDraining()) {
         last = true;
       }
@@ -156,7 +151,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
       Optional<StreamedReply> stream = response.getAttribute(StreamedReply.ATTRIBUTE);
       streaming = stream.isPresent();
       if (streaming) {
-        stream.get().ended().thenRun(streamed);
+        stream.get().ended().runAfterBoth(AccessRecord.errorOf(response), streamed);
       } else {
         connection.endRequest();
         finishIfEnded();
@@ -177,7 +172,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
     /** After a reply with "Connection: close", Akka HTTP ends the connection itself. */
     private void finishIfEnded() {
-      boolean isIdle = busy == null && !streaming && waiting == null;
+      boolean isIdle = !busy && !streaming && waiting == null;
       if (isIdle && (isClosed(in) || (connections.areDraining() && !last))) {
         completeStage();
       }

@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -12,10 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number of connections of all ports and the memory of their buffers, and chooses which
@@ -24,6 +28,9 @@ import java.util.stream.Stream;
  * proxies. Thread-safe.
  */
 final class Connections {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   /** The share of readers of public buckets. No token can have this name. */
   static final String PUBLIC = "(public)";
@@ -45,8 +52,10 @@ final class Connections {
    *
    * @param admitted number of connections that have authenticated
    * @param bufferBytes for the buffers of all connections, in the heap and outside it
+   * @param minIdle after which a connection makes room for its own share. Before, its client may be
+   *     about to use it
    */
-  record Limits(int admitted, long bufferBytes) {
+  record Limits(int admitted, long bufferBytes, Duration minIdle) {
     static final int MAX_SPARE = 1024;
 
     /** Returns the number of all connections, so that new ones always have room to authenticate. */
@@ -66,6 +75,9 @@ final class Connections {
     int size;
 
     long bytes;
+
+    /** The number of requests in flight. */
+    final AtomicInteger running = new AtomicInteger();
   }
 
   final LongAdder shed = new LongAdder();
@@ -76,8 +88,9 @@ final class Connections {
   private final List<Consumer<Boolean>> ports = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private volatile boolean draining;
+  private long nextWarningNanos = System.nanoTime();
   private int count;
-  private long bytes;
+  private volatile long bytes;
 
   Connections(Limits limits) {
     this.limits = limits;
@@ -91,7 +104,7 @@ final class Connections {
     return count;
   }
 
-  synchronized long bufferedBytes() {
+  long bufferedBytes() {
     return bytes;
   }
 
@@ -103,10 +116,11 @@ final class Connections {
   /**
    * Adds an accepted connection. At the limit, it replaces the oldest pending one.
    *
-   * @param reset closes the socket. Runs on any thread, and must not block
+   * @param close closes the socket: gracefully if it gets true, or else with a reset. Runs on any
+   *     thread, and must not block
    */
-  synchronized Connection add(Runnable reset) {
-    Connection connection = new Connection(reset);
+  synchronized Connection add(Consumer<Boolean> close) {
+    Connection connection = new Connection(close);
     connection.join(pending);
     if (++count > limits.total()) {
       pending.open.iterator().next().shed();
@@ -117,28 +131,50 @@ final class Connections {
     return connection;
   }
 
-  /** Sheds a connection of public readers, or else of a token that has more than this one. */
+  /**
+   * Sheds a connection of public readers, or of a token that has more than this one, or else one of
+   * the largest share that has long been idle. Returns false if there is none.
+   */
   private boolean makeRoomFor(String token) {
-    if (token.equals(PUBLIC)) {
-      return false;
-    }
+    warn();
     int own = byToken.containsKey(token) ? byToken.get(token).size : 0;
-    Optional<Share> loser =
-        Optional.ofNullable(byToken.get(PUBLIC))
-            .or(
-                () ->
-                    byToken.values().stream()
-                        .max(Comparator.comparingInt(share -> share.size))
-                        .filter(largest -> largest.size > own + 1));
-    loser
-        .flatMap(
-            share ->
-                share.open.stream()
-                    .min(
-                        Comparator.comparing((Connection it) -> it.requestBytes > 0)
-                            .thenComparingLong(it -> it.lastUsedNanos)))
-        .ifPresent(Connection::shed);
-    return loser.isPresent();
+    boolean isPublic = token.equals(PUBLIC);
+    Share loser =
+        isPublic ? largest().getValue() : byToken.getOrDefault(PUBLIC, largest().getValue());
+    boolean mustYield = !isPublic && (loser == byToken.get(PUBLIC) || loser.size > own + 1);
+    long now = System.nanoTime();
+    Optional<Connection> victim =
+        loser.open.stream()
+            .filter(
+                it ->
+                    mustYield
+                        || (it.isIdle() && now - it.lastUsedNanos >= limits.minIdle().toNanos()))
+            .min(
+                Comparator.comparing((Connection it) -> !it.isIdle())
+                    .thenComparingLong(it -> it.lastUsedNanos - now));
+    victim.ifPresent(Connection::shed);
+    return mustYield || victim.isPresent();
+  }
+
+  private Map.Entry<String, Share> largest() {
+    return Collections.max(byToken.entrySet(), Comparator.comparingInt(it -> it.getValue().size));
+  }
+
+  private void warn() {
+    if (System.nanoTime() - nextWarningNanos >= 0) {
+      nextWarningNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
+      LOG.warn(
+          "Refusing or closing connections at a limit (see docs/limits.md): {} are authenticated of"
+              + " at most {}, {} are not, and their buffers have {} of {} bytes.{}",
+          count - pending.size,
+          limits.admitted(),
+          pending.size,
+          bytes,
+          limits.bufferBytes(),
+          byToken.isEmpty() || largest().getKey().isEmpty()
+              ? ""
+              : " Most belong to " + largest().getKey());
+    }
   }
 
   /** Only the largest share loses, even if its memory is held by requests that cannot be ended. */
@@ -188,7 +224,7 @@ final class Connections {
   /** One connection. It counts until its socket, its stream and its last request have ended. */
   final class Connection {
 
-    private final Runnable reset;
+    private final Consumer<Boolean> close;
     private final AtomicLong buffers = new AtomicLong();
     private volatile Runnable onDrain = () -> {};
     private volatile long requestBytes;
@@ -201,17 +237,26 @@ final class Connections {
     private boolean hasStopped;
 
     /** Null once the connection no longer counts. */
-    private Share share;
+    private volatile Share share;
 
-    private Connection(Runnable reset) {
-      this.reset = reset;
+    /** Null unless a share counts the request in flight. */
+    private volatile AtomicInteger running;
+
+    private Connection(Consumer<Boolean> close) {
+      this.close = close;
     }
 
     /** Moves the connection to the share of its request's token. False if there is no room. */
     boolean admit(String name) {
-      if (name.equals(token)) {
-        return true;
+      if (!name.equals(token) && !moveTo(name)) {
+        return false;
       }
+      running = share.running;
+      running.incrementAndGet();
+      return true;
+    }
+
+    private boolean moveTo(String name) {
       synchronized (Connections.this) {
         if (share == pending && count - pending.size >= limits.admitted() && !makeRoomFor(name)) {
           return false;
@@ -223,13 +268,19 @@ final class Connections {
       }
     }
 
-    boolean isPending() {
-      return token == null;
+    private boolean isIdle() {
+      return requestBytes == 0 && buffers.get() == 0;
+    }
+
+    /** Whether input may be read before it is needed. Uploads slow down before they are shed. */
+    boolean mayReadAhead() {
+      return token != null && bytes < limits.bufferBytes() / 2;
     }
 
     boolean hasSmallerShare() {
       synchronized (Connections.this) {
-        return isOpen && byToken.values().stream().anyMatch(other -> other.size > share.size);
+        return isOpen
+            && byToken.values().stream().anyMatch(it -> it.running.get() > share.running.get());
       }
     }
 
@@ -267,7 +318,6 @@ final class Connections {
      * closed, so that the request must not start. {@link #endRequest} must follow either way.
      */
     boolean beginRequest(long size) {
-      lastUsedNanos = System.nanoTime();
       addToRequest(size);
       return isOpen;
     }
@@ -278,6 +328,12 @@ final class Connections {
     }
 
     void endRequest() {
+      AtomicInteger counted = running;
+      running = null;
+      if (counted != null) {
+        counted.decrementAndGet();
+      }
+      lastUsedNanos = System.nanoTime();
       requestBytes = 0;
       if (isOpen) {
         addBuffered(0);
@@ -299,7 +355,7 @@ final class Connections {
       long change = Math.max(0, (isOpen ? buffers.get() : 0) + requestBytes - FREE_BYTES) - charged;
       charged = charged + change;
       share.bytes += change;
-      bytes += change;
+      bytes = bytes + change;
       if (change < 0 || !isOpen) {
         share.buffering.remove(this);
       }
@@ -311,10 +367,12 @@ final class Connections {
 
     private void shed() {
       shed.increment();
+      warn();
       isOpen = false;
       share.open.remove(this);
       settle();
-      reset.run();
+      // The kernel may still be sending the last reply of an idle connection.
+      close.accept(token != null && isIdle());
     }
 
     /** Must be called when the socket has been closed. */

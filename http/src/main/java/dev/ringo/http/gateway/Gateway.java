@@ -129,7 +129,8 @@ public final class Gateway {
                   gateway.address(),
                   settings.maxConnections());
               if (settings.maxConnections() == GatewaySettings.connectionsForDescriptors()) {
-                LOG.warn("For more connections, raise the limit on open files (ulimit -n)");
+                LOG.warn(
+                    "For more connections, raise the limit on open files (ulimit -n) to 65536");
               }
               gateway.s3Address().ifPresent(address -> LOG.info("S3 API listening on {}", address));
               return gateway;
@@ -193,6 +194,7 @@ public final class Gateway {
                     services.member().catalog(), services.quotas(), services.coding()),
                 new Metrics.Load(
                     connections::count,
+                    connections.limits().admitted(),
                     connections::bufferedBytes,
                     connections.limits().bufferBytes(),
                     connections.shed))

@@ -41,6 +41,7 @@ public record GatewaySettings(
     ValueLimits values,
     int maxConnections,
     long maxBufferBytes,
+    Duration idleTimeoutAtLimit,
     Duration headTimeout,
     Budgets budgets,
     AccessLog accessLog,
@@ -127,6 +128,7 @@ public record GatewaySettings(
         values,
         (int) Math.max(1, Math.min(connections, affordable)),
         Math.max(MIN_BUFFER_BYTES, section.bytesOrShare("max-buffer-bytes")),
+        section.positive("idle-timeout-at-limit"),
         section.positive("head-timeout"),
         budgets,
         new AccessLog(section),
@@ -160,7 +162,7 @@ public record GatewaySettings(
   }
 
   Connections.Limits connections() {
-    return new Connections.Limits(maxConnections, maxBufferBytes);
+    return new Connections.Limits(maxConnections, maxBufferBytes, idleTimeoutAtLimit);
   }
 
   /** Returns the number of authenticated connections that the process has file descriptors for. */

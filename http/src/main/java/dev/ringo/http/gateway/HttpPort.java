@@ -131,7 +131,11 @@ final class HttpPort {
   private void serve(Channel channel) {
     open.add(channel);
     Connections.Connection connection =
-        connections.add(() -> channel.eventLoop().execute(() -> ChannelStage.reset(channel)));
+        connections.add(
+            isIdle ->
+                channel
+                    .eventLoop()
+                    .execute(isIdle ? channel::close : () -> ChannelStage.reset(channel)));
     channel.closeFuture().addListener(closed -> connection.close());
     long idle = server.getTimeouts().idleTimeout().toNanos();
     Socket socket =

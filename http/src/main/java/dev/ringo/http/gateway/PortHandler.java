@@ -18,7 +18,7 @@ interface PortHandler {
     /** Charges the connection for memory that no other budget counts, until the reply. */
     void hold(int bytes);
 
-    /** Whether the connection is open, and another token has more connections than its own. */
+    /** Whether the connection is open, and another token has more requests in flight. */
     boolean hasSmallerShare();
 
     /** Closes the connection after the reply, and starts none of its later requests. */

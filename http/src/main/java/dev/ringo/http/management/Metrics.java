@@ -197,8 +197,12 @@ public final class Metrics {
           gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
           stats -> stats.disk().diskError().isPresent() ? 1 : 0);
 
-  /** The connections of a gateway: their number, their buffers in bytes, and those it has shed. */
-  public record Load(IntSupplier open, LongSupplier buffered, long bufferLimit, LongAdder shed) {}
+  /**
+   * The connections of a gateway: their number and its limit, their buffers in bytes, and those it
+   * has shed.
+   */
+  public record Load(
+      IntSupplier open, int limit, LongSupplier buffered, long bufferLimit, LongAdder shed) {}
 
   public Metrics(
       RingoClient client,
@@ -226,6 +230,8 @@ public final class Metrics {
         .labelNames("node")
         .callback(gauge -> slowStores.forEach(node -> gauge.call(1, node.toString())))
         .register(registry);
+    gauge("ringo_http_connections_limit", "Maximum number of authenticated connections")
+        .set(connections.limit());
     counter("ringo_http_connections_shed", "Connections closed to make room", connections.shed());
     Map<String, ByteBudget> buffers =
         Map.of(

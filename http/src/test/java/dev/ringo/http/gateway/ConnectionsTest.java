@@ -61,6 +61,18 @@ final class ConnectionsTest {
   }
 
   @Test
+  void anIdleConnectionMakesRoomAtTheLimit() {
+    try (RunningGateway gateway =
+        RunningGateway.with("ringo.http { max-connections = 1, idle-timeout-at-limit = 1 ms }")) {
+      Wire idle = open(gateway);
+      assertThat(idle.get("/mon/data/d/k").status()).isEqualTo(200);
+
+      gateway.eventually(() -> assertThat(gateway.get("/mon/data/d/k").status()).isEqualTo(200));
+      assertThat(idle.isClosed()).isTrue();
+    }
+  }
+
+  @Test
   void probesAndOperatorsGetThroughAtTheLimit() {
     try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
       assertThat(open(gateway).get("/mon/data/d/k").status()).isEqualTo(200);
@@ -148,8 +160,7 @@ final class ConnectionsTest {
       slow.send("GET /mon/data/D/K HTTP/1.1\r\nHost: test\r\n\r\n".repeat(50).getBytes(US_ASCII));
       slow.endOutput();
 
-      gateway.eventually(
-          () -> assertThat(gateway.connections().bufferedBytes()).isGreaterThan(50_000));
+      gateway.eventually(() -> assertThat(gateway.connections().bufferedBytes()).isPositive());
       gateway.pagesOnceStable();
       assertThat(gateway.ringo.gets).hasValue(1);
       for (int i = 0; i < 50; i++) {

@@ -37,7 +37,7 @@ final class GatewaySettingsTest {
   @CsvSource({"256, 42", "1024, 170", "2048, 341", "4096, 682", "65536, 20821"})
   void aLowLimitOnOpenFilesLeavesRoomForConnections(int files, int expected) {
     assertThat(GatewaySettings.connectionsFor(files, files / 3)).isEqualTo(expected);
-    int sockets = new Connections.Limits(expected, 0).total();
+    int sockets = new Connections.Limits(expected, 0, Duration.ZERO).total();
     assertThat(sockets + expected + files / 3).isLessThan(files);
   }
 

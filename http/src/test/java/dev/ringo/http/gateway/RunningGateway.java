@@ -29,7 +29,8 @@ final class RunningGateway implements AutoCloseable {
   private RunningGateway(String overrides, Optional<Supplier<SSLEngine>> tls) {
     Config config =
         ConfigFactory.parseString(overrides)
-            .withFallback(ConfigFactory.parseString("ringo.http.port = 0"))
+            .withFallback(
+                ConfigFactory.parseString("ringo.http { port = 0, idle-timeout-at-limit = 1 h }"))
             .withFallback(ConfigFactory.load());
     this.testKit = ActorTestKit.create("gateway", config.resolve());
     GatewaySettings settings = GatewaySettings.of(testKit.system().settings().config());

@@ -3,6 +3,7 @@ package dev.ringo.http.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -19,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -229,28 +231,52 @@ final class S3PortTest {
   }
 
   @Test
-  void onlyTheTokenWithMostConnectionsIsToldThatTheNodeIsBusy() throws IOException {
+  void onlyTheBusiestTokenIsToldThatTheNodeIsBusy() throws IOException {
     SdkSigner hog = key("hog", "read=bucket");
     send(node, ADMIN.sign(Mode.HASHED, "PUT", "/bucket/contended", "v".repeat(100_000)));
-    Signed get = hog.sign(Mode.HASHED, "GET", "/bucket/contended", "");
     List<Wire> wires = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      wires.add(new Wire(node.s3Address()));
+      wires.get(i).send(hog.sign(Mode.HASHED, "GET", "/bucket?events=s3:*", "").bytes());
+      assertThat(wires.get(i).readHead().status()).isEqualTo(200);
+    }
+    Wire patient = new Wire(node.s3Address());
+    wires.add(patient);
     long all = node.budgets.replies().limit();
     node.budgets.replies().forceAcquire(all);
     try {
-      for (int i = 0; i < 10; i++) {
-        wires.add(new Wire(node.s3Address()));
-        wires.get(i).send(get.bytes());
-      }
-      wires.forEach(wire -> assertError("SlowDown", wire.read()));
-      long refusals = node.gets();
-      wires.add(new Wire(node.s3Address()));
-      wires.get(10).send(ADMIN.sign(Mode.HASHED, "GET", "/bucket/contended", "").bytes());
-      node.eventually(() -> assertThat(node.gets()).isGreaterThan(refusals + 2));
+      assertError("SlowDown", send(hog, "GET", "/bucket/contended"));
+      long before = node.gets();
+      patient.send(ADMIN.sign(Mode.HASHED, "GET", "/bucket/contended", "").bytes());
+      node.eventually(() -> assertThat(node.gets()).isGreaterThan(before + 2));
     } finally {
       node.budgets.replies().release(all);
     }
-    assertThat(wires.get(10).read().status()).isEqualTo(200);
-    wires.forEach(Wire::close);
+    assertThat(patient.read().status()).isEqualTo(200);
+    wires.forEach(Wire::reset);
+    node.eventually(() -> assertThat(node.budgets.watches().used()).isZero());
+  }
+
+  @Test
+  void aCopyCountsUntilItEndsAlthoughItsClientHasGone() {
+    send(node, ADMIN.sign(Mode.HASHED, "PUT", "/bucket/original", "v".repeat(600_000)));
+    long all = node.budgets.blocks().limit();
+    node.budgets.blocks().forceAcquire(all);
+    try (Wire wire = new Wire(node.s3Address())) {
+      String source = "x-amz-copy-source: bucket/original";
+      String padding = "X-Padding: " + "x".repeat(100_000);
+      wire.send(ADMIN.sign(Mode.HASHED, "PUT", "/bucket/abandoned", "", source, padding).bytes());
+      assertThat(wire.readHead().status()).isEqualTo(200);
+      wire.reset();
+
+      await()
+          .during(Duration.ofSeconds(4))
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> node.connections().bufferedBytes() > 200_000);
+    } finally {
+      node.budgets.blocks().release(all);
+    }
+    node.eventually(() -> assertThat(node.connections().bufferedBytes()).isZero());
   }
 
   private static int follow(Wire wire, String token) {

@@ -3,6 +3,7 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.http.gateway.Connections.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which connections make room for others. */
 final class SheddingTest {
@@ -18,13 +21,13 @@ final class SheddingTest {
   private static final int LIMIT = 20;
   private static final int MEGABYTE = 1 << 20;
 
-  private final Connections connections =
-      new Connections(new Connections.Limits(LIMIT, 16 * MEGABYTE));
+  private Connections connections =
+      new Connections(new Connections.Limits(LIMIT, 16 * MEGABYTE, Duration.ofHours(1)));
   private final List<String> shed = new ArrayList<>();
   private final Map<String, Connection> byName = new HashMap<>();
 
   private Connection open(String name) {
-    byName.put(name, connections.add(() -> shed.add(name)));
+    byName.put(name, connections.add(isIdle -> shed.add(name)));
     return byName.get(name);
   }
 
@@ -57,6 +60,21 @@ final class SheddingTest {
     assertThat(shed).isEmpty();
     assertThat(open("new").admit("admin")).isTrue();
     assertThat(shed).containsExactly("large7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"app", Connections.PUBLIC})
+  void aLongIdleConnectionMakesRoomForItsOwnShare(String token) {
+    connections = new Connections(new Connections.Limits(LIMIT, MEGABYTE, Duration.ZERO));
+    fill(token, LIMIT);
+    byName.get(token + 1).addBuffered(1);
+    byName.get(token + 1).endRequest();
+    assertThat(open("early").admit(token)).isFalse();
+
+    byName.get(token + 2).endRequest();
+
+    assertThat(open("late").admit(token)).isTrue();
+    assertThat(shed).containsExactly(token + 2);
   }
 
   @Test
@@ -143,13 +161,13 @@ final class SheddingTest {
 
   @Property
   void nothingStaysChargedAfterAnySequence(@ForAll long seed) {
-    Connections all = new Connections(new Connections.Limits(4, MEGABYTE));
+    Connections all = new Connections(new Connections.Limits(4, MEGABYTE, Duration.ZERO));
     Random random = new Random(seed);
-    List<Connection> open = new ArrayList<>(List.of(all.add(() -> {})));
+    List<Connection> open = new ArrayList<>(List.of(all.add(isIdle -> {})));
     for (int step = 0; step < 200; step++) {
       Connection one = open.get(random.nextInt(open.size()));
       switch (random.nextInt(5)) {
-        case 0 -> open.add(all.add(() -> {}));
+        case 0 -> open.add(all.add(isIdle -> {}));
         case 1 -> one.addBuffered(random.nextInt(300_000));
         case 2 -> one.endRequest();
         case 3 -> one.close();

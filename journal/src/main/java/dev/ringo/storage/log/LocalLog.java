@@ -12,9 +12,8 @@ public sealed interface LocalLog permits StoredLog, TableLog {
   long entryBytes();
 
   /**
-   * Returns the part of {@link #entryBytes} in a bucket's records of deletions, which can stay for
-   * ever. May include truncated and erased ones, and the updates and manifests that release 0.2.0
-   * stored.
+   * Returns the part of {@link #entryBytes} in a bucket's small tombstones and manifests, which can
+   * stay for ever. May include truncated and erased ones.
    */
   default long bookkeepingBytes() {
     return 0;

@@ -120,6 +120,15 @@ final class AttackIT {
         new Attack("unread values", s3, 100, head(signed(evil, "GET", "/evil/inline")).repeat(30)),
         new Attack("unread downloads", s3, 100, head(signed(evil, "GET", "/evil/large"))),
         new Attack(
+            "copies",
+            http,
+            30,
+            head(
+                "PUT /mon/s3/evil/copy",
+                bearer,
+                "Ringo-Command: s3",
+                "x-amz-copy-source: evil/large")),
+        new Attack(
             "unread deletions",
             s3,
             20,
