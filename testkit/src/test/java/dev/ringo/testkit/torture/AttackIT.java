@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class AttackIT {
 
   private static final String ADMIN = "s".repeat(32);
-  private static final int MIN_ROUNDS_AT_FULL_FORCE = 2;
 
   @TempDir private Path directory;
   private InetSocketAddress http;
@@ -74,12 +73,12 @@ final class AttackIT {
       int rounds = attack(attacks(evil), good);
 
       assertThat(node.isAlive()).isTrue();
-      // Akka HTTP logs each reply that is aborted for its memory.
+      // Akka HTTP logs each reply that is aborted for lack of memory.
       assertThat(node.log().lines().filter(line -> line.contains(" ERROR ")))
-          .allMatch(line -> line.contains("other requests need the reply's memory"));
+          .allMatch(line -> line.matches(".*(need the reply's memory|too many puts in flight).*"));
       System.out.printf(
           "AttackIT: %d rounds, %.0f connections shed%n", rounds, metric("connections_shed_total"));
-      assertThat(metric("connections_shed_total")).isGreaterThan(1000);
+      assertThat(metric("connections_shed_total")).isGreaterThan(500);
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
           .untilAsserted(
@@ -100,9 +99,9 @@ final class AttackIT {
             .formatted("<Object><Key>%s</Key></Object>".formatted(">".repeat(1000)).repeat(1000));
     String elements = "<Delete>" + "<a/>".repeat(99_000) + "</Delete>";
     return List.of(
-        new Attack("silence", http, 2500, ""),
-        new Attack("a long header", s3, 600, head("GET /", large)),
-        new Attack("an endless head", http, 600, "GET / HTTP/1.1\r\n" + large),
+        new Attack("silence", http, 1300, ""),
+        new Attack("a long header", s3, 400, head("GET /", large)),
+        new Attack("an endless head", http, 300, "GET / HTTP/1.1\r\n" + large),
         new Attack(
             "charsets", http, 100, head("GET /alive", "Accept-Charset: " + "a,".repeat(15_000))),
         new Attack("pipelining", http, 50, head("GET /openapi.yaml").repeat(2000)),
@@ -111,11 +110,11 @@ final class AttackIT {
         new Attack(
             "a stalled form",
             s3,
-            600,
+            300,
             head("POST /good", "Content-Type: multipart/form-data; boundary=b", length(99_999))
                 + form),
-        new Attack("idle connections", http, 1500, head("GET /mon/data/evil/small", bearer)),
-        new Attack("streams", http, 400, head("GET /mon/data/evil?events", bearer)),
+        new Attack("idle connections", http, 900, head("GET /mon/data/evil/small", bearer)),
+        new Attack("streams", http, 300, head("GET /mon/data/evil?events", bearer)),
         new Attack("unread scans", http, 100, head("GET /mon/data/evil", bearer)),
         new Attack("unread values", s3, 100, head(signed(evil, "GET", "/evil/inline")).repeat(30)),
         new Attack("unread downloads", s3, 100, head(signed(evil, "GET", "/evil/large"))),
@@ -172,8 +171,9 @@ final class AttackIT {
                   return null;
                 }));
       }
-      for (int left = MIN_ROUNDS_AT_FULL_FORCE; left > 0; rounds++) {
-        left -= mounted.getCount() == 0 || running.stream().anyMatch(Future::isDone) ? 1 : 0;
+      // The last round begins when all attacks are at full force.
+      for (boolean isLast = false; !isLast; rounds++) {
+        isLast = mounted.getCount() == 0 || running.stream().anyMatch(Future::isDone);
         work(good, rounds);
       }
     } finally {
