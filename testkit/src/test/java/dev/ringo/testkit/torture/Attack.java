@@ -23,24 +23,24 @@ record Attack(String name, InetSocketAddress target, int held, String bytes) {
 
   private static final int MAX_BLOCKED_MILLIS = 200;
 
-  /** Counts down once it holds all its connections, and continues until the end is signalled. */
-  void run(CountDownLatch mounted, CountDownLatch end) throws IOException {
+  /** Opens twice as many connections as it holds, counts down, and holds them until the end. */
+  void run(CountDownLatch mounted, CountDownLatch end) throws IOException, InterruptedException {
     Queue<SocketChannel> open = new ArrayDeque<>();
     ByteBuffer request = ByteBuffer.wrap(bytes.getBytes(ISO_8859_1));
     try (Selector selector = Selector.open()) {
-      for (int count = 1; end.getCount() > 0; count++) {
+      for (int count = 1; count <= 2 * held && end.getCount() > 0; count++) {
         SocketChannel channel = SocketChannel.open();
         open.add(channel);
         send(channel, request.rewind(), selector);
-        if (count % Math.max(1, held / (count < held ? 10 : 100)) == 0) {
+        if (count % Math.max(1, held / 10) == 0) {
           awaitAccepted();
         }
-        if (count == held) {
-          mounted.countDown();
-        } else if (count > held) {
+        if (count > held) {
           open.remove().close();
         }
       }
+      mounted.countDown();
+      end.await();
     } finally {
       for (SocketChannel channel : open) {
         channel.close();

@@ -171,7 +171,7 @@ final class AttackIT {
                   return null;
                 }));
       }
-      // The last round begins when all attacks are at full force.
+      // The last round begins when all attacks hold their last connections.
       for (boolean isLast = false; !isLast; rounds++) {
         isLast = mounted.getCount() == 0 || running.stream().anyMatch(Future::isDone);
         work(good, rounds);
