@@ -264,7 +264,9 @@ final class Connections {
         leave();
         token = name;
         join(byToken.computeIfAbsent(name, any -> new Share()));
-        return true;
+        // Its request may be more than that share can still hold.
+        shedBuffers();
+        return isOpen;
       }
     }
 

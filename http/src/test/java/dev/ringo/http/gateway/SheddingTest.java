@@ -141,6 +141,24 @@ final class SheddingTest {
   }
 
   @Test
+  void aTokenWhoseAbandonedRequestsFillTheBudgetCannotStartMore() {
+    int started = 0;
+    for (int i = 0; i < LIMIT; i++) {
+      Connection gone = open("gone" + i);
+      if (gone.beginRequest(MEGABYTE) && gone.admit("hog")) {
+        started++;
+      } else {
+        gone.endRequest();
+      }
+      gone.close();
+    }
+
+    assertThat(started).isEqualTo(16);
+    Connection other = open("other");
+    assertThat(other.beginRequest(MEGABYTE) && other.admit("app")).isTrue();
+  }
+
+  @Test
   void requestsOfClosedConnectionsStillCountAndPauseThePorts() {
     List<Boolean> accepts = new ArrayList<>();
     connections.addPort(accepts::add);
