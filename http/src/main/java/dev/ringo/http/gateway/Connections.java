@@ -36,7 +36,7 @@ final class Connections {
   static final String PUBLIC = "(public)";
 
   /** Buffers up to this size are part of a connection's fixed size, and need no lock. */
-  static final int FREE_BYTES = 6 * 1024;
+  private static final int FREE_BYTES = 6 * 1024;
 
   /** An ordinary request holds less until it has authenticated. Larger holders go first. */
   private static final int MODEST_BYTES = 64 * 1024;
@@ -324,6 +324,7 @@ final class Connections {
       return isOpen;
     }
 
+    /** Adds to the memory of the request in flight. */
     void addToRequest(long size) {
       requestBytes = requestBytes + size;
       addBuffered(0);

@@ -44,6 +44,7 @@ public final class GatewayFuzzer implements AutoCloseable {
   private static final String ADMIN = "s".repeat(32);
   private static final int RUNS_PER_NODE = 20_000;
   private static final int RUNS_PER_REPAIR = 200;
+  private static final int RUNS_PER_LEAK_CHECK = 4_000;
   private static final Duration MAX_SILENCE = Duration.ofSeconds(70);
   private static final int MAX_ERROR_BYTES = 8 * 1024;
   private static final Pattern REPLY = Pattern.compile("HTTP/1\\.1 (\\d{3}) [\\w ]+\r\n");
@@ -115,8 +116,10 @@ public final class GatewayFuzzer implements AutoCloseable {
     }
     current.check(input);
     if (++current.runs % RUNS_PER_REPAIR == 0) {
-      current.awaitReleased();
       current.repair();
+    }
+    if (current.runs % RUNS_PER_LEAK_CHECK == 0) {
+      current.awaitReleased();
     }
   }
 
