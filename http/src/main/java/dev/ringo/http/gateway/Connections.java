@@ -325,8 +325,9 @@ final class Connections {
     }
 
     /** Adds to the memory of the request in flight. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The steps of a request run one after the other.
     void addToRequest(long size) {
-      requestBytes = requestBytes + size;
+      requestBytes += size;
       addBuffered(0);
     }
 
@@ -354,11 +355,12 @@ final class Connections {
     }
 
     /** Updates the charge, and returns by how much it has grown. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Callers hold the lock.
     private long settle() {
       long change = Math.max(0, (isOpen ? buffers.get() : 0) + requestBytes - FREE_BYTES) - charged;
-      charged = charged + change;
+      charged += change;
       share.bytes += change;
-      bytes = bytes + change;
+      bytes += change;
       if (change < 0 || !isOpen) {
         share.buffering.remove(this);
       }
