@@ -181,8 +181,15 @@ final class FramingTest {
   void akkaHttpSeesNoTextOfTheClient() {
     Parts parts = new Parts();
     String head =
-        "POST /secret HTTP/1.0\r\nHost: secret\r\nAccept-Charset: secret\r\nExpect: secret\r\n"
-            + "Connection: secret, Keep-Alive\r\nContent-Length: 007\r\n\r\n";
+        """
+        POST /secret HTTP/1.0\r
+        Host: secret\r
+        Accept-Charset: secret\r
+        Expect: secret\r
+        Connection: secret, Keep-Alive\r
+        Content-Length: 007\r
+        \r
+        """;
 
     new Framing().read(bytes(head), 0, parts);
 

@@ -226,7 +226,6 @@ public final class GatewayFuzzer implements AutoCloseable {
       int sent = 0;
       for (int size = 1; inPieces && size < 40 && sent + size < request.length; sent += size++) {
         out.write(request, sent, size);
-        Thread.yield();
       }
       out.write(request, sent, request.length - sent);
       socket.shutdownOutput();
