@@ -35,7 +35,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} nodes reject writes.'
+          summary: '{{ $value }} nodes reject writes, at least those of the largest size.'
           runbook: docs/operations/disk-full.md
       - alert: RingoNodeMissing
         expr: max(ringo_cluster_nodes_missing) > 0
@@ -98,7 +98,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.instance }} has I/O errors or unrepaired corruption.
+          summary: The disk of {{ $labels.instance }} is full, or has I/O errors or unrepaired corruption.
           runbook: docs/operations/damaged-data.md
       - alert: RingoCertificateExpiresSoon
         expr: min(ringo_cluster_certificate_remaining_seconds) < 14 * 86400

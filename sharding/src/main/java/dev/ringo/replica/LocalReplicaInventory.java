@@ -175,6 +175,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
         true,
         Optional.of(FileJournal.directory(system)),
         reservedBytes,
+        system.settings().config().getBytes("ringo.value.max"),
         Optional.of(inodes));
   }
 
@@ -187,7 +188,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     return EventReader.existsIn(directory) ? EntryReader.blobNamesOf(directory) : Set.of();
   }
 
-  /** Returns why this node rejects new values; empty if it has capacity. */
+  /** Returns why this node rejects a put of the largest size; empty if it accepts one. */
   public Optional<String> fullReason() {
     return limit().flatMap(StorageLimit::fullReason);
   }

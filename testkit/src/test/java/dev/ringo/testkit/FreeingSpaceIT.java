@@ -16,6 +16,7 @@ import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.ReadException;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -86,7 +87,14 @@ final class FreeingSpaceIT {
       disks.add(disk);
       onDisk.add(Optional.of(disk));
     }
-    onDisk.awaitHealthy();
+    // The disks are smaller than the largest value, so they are always reported as full.
+    eventually(
+        () -> {
+          ClusterHealth health = join(onDisk.client(0).health(TIMEOUT));
+          assertThat(health.nodes()).isEqualTo(NODES);
+          assertThat(health.readOnlyNodes()).hasSize(NODES);
+          assertThat(health.incomplete()).isZero();
+        });
   }
 
   @AfterAll

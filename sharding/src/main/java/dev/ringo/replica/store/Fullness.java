@@ -1,5 +1,6 @@
 package dev.ringo.replica.store;
 
+import dev.ringo.format.BlobRef;
 import java.time.Duration;
 
 /**
@@ -19,12 +20,20 @@ final class Fullness {
   private long holdNanos;
 
   /**
+   * Returns the free bytes that a put of the largest value needs. They include one more block,
+   * because an upload asks for space in whole blocks, and the value's entry needs some too.
+   */
+  static long minimum(long reserve, long maxValue) {
+    return reserve + maxValue + BlobRef.BLOCK_BYTES;
+  }
+
+  /**
    * Returns the free space below which a disk is nearly full. At that point, the largest value
    * still fits, with headroom for the writes that arrive until the open chunks have moved away. All
    * sizes are in bytes.
    */
   static long threshold(long diskSize, long reserve, long maxValue) {
-    return reserve + maxValue + Math.min(diskSize / 100, MAX_HEADROOM_BYTES);
+    return minimum(reserve, maxValue) + Math.min(diskSize / 100, MAX_HEADROOM_BYTES);
   }
 
   /** Returns whether the node counts as full now. */

@@ -27,7 +27,6 @@ public final class ProfileReporter {
   private final Announcements announcements;
   private final StorageLimit limit;
   private final long capacity;
-  private final long maxValueBytes;
   private final Optional<PlacementFile> file;
   private final Fullness fullness = new Fullness();
 
@@ -41,7 +40,6 @@ public final class ProfileReporter {
     this.cluster = Cluster.get(system);
     this.announcements = announcements;
     this.limit = limit;
-    this.maxValueBytes = system.settings().config().getBytes("ringo.value.max");
     this.capacity = announcements.profiles().of(cluster.selfMember()).capacity();
     this.file =
         onDisk ? Optional.of(PlacementFile.in(FileJournal.directory(system))) : Optional.empty();
@@ -57,8 +55,8 @@ public final class ProfileReporter {
   }
 
   private void report() {
-    boolean hasAmpleSpace = isFull && limit.hasAmpleSpace(maxValueBytes);
-    if (fullness.update(limit.isNearlyFull(maxValueBytes), hasAmpleSpace, System.nanoTime())
+    boolean hasAmpleSpace = isFull && limit.hasAmpleSpace();
+    if (fullness.update(limit.isNearlyFull(), hasAmpleSpace, System.nanoTime())
         != isFull) {
       isFull = !isFull;
       LOG.info(

@@ -36,6 +36,7 @@ public final class StorageLimit {
   private final boolean entriesOnDisk;
   private final Optional<Path> disk;
   private final long reservedBytes;
+  private final long maxValueBytes;
   private final Optional<InodeReserve> inodes;
   private final PartialReplicas partial;
   private final Permits transfers = new Permits(TRANSFER_STALL_TIMEOUT);
@@ -53,23 +54,26 @@ public final class StorageLimit {
    * @param entriesOnDisk whether the entries are on disk, so that only their index takes memory
    */
   public StorageLimit(long maxBytes, boolean entriesOnDisk) {
-    this(maxBytes, entriesOnDisk, Optional.empty(), 0, Optional.empty());
+    this(maxBytes, entriesOnDisk, Optional.empty(), 0, 0, Optional.empty());
   }
 
   /**
    * @param disk a directory on the disk
    * @param reservedBytes bytes of the disk that puts leave free
+   * @param maxValueBytes the size of the largest value that a client may put
    */
   public StorageLimit(
       long maxBytes,
       boolean entriesOnDisk,
       Optional<Path> disk,
       long reservedBytes,
+      long maxValueBytes,
       Optional<InodeReserve> inodes) {
     this.maxBytes = maxBytes;
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
     this.reservedBytes = reservedBytes;
+    this.maxValueBytes = maxValueBytes;
     this.inodes = inodes;
     this.partial = new PartialReplicas(maxBytes / 4, maxBytes / 2);
     this.free = disk.map(StorageLimit::usableSpace).orElse(Long.MAX_VALUE);
@@ -177,30 +181,34 @@ public final class StorageLimit {
     onGrowth = listener;
   }
 
-  /** Returns why the store rejects puts, at least large ones; empty if it accepts them. */
+  /**
+   * Returns why the store rejects a put of the largest size; empty if it accepts one. Smaller puts
+   * may succeed until it {@link #isFull}.
+   */
   public Optional<String> fullReason() {
     if (stored.get() >= maxBytes) {
       return Optional.of("its memory for replicas is full: see ringo.memory.max-bytes");
+    } else if (isOutOfInodes()) {
+      return Optional.of("its disk is out of inodes: delete large values or other files");
     }
-    return free() < reservedBytes
-        ? Optional.of("its disk is full: see ringo.store.min-free-space")
-        : Optional.of("its disk is out of inodes: delete large values or other files")
-            .filter(any -> isOutOfInodes());
+    return free() < Fullness.minimum(reservedBytes, maxValueBytes)
+        ? Optional.of("its disk is full: see ringo.store.min-free-space and ringo.value.max")
+        : Optional.empty();
   }
 
   /** Whether the store is full, or its disk is about to be. */
-  boolean isNearlyFull(long maxValueBytes) {
-    return stored.get() >= maxBytes || spareBytes(maxValueBytes) < 0 || isOutOfInodes();
+  boolean isNearlyFull() {
+    return stored.get() >= maxBytes || spareBytes() < 0 || isOutOfInodes();
   }
 
   /** Whether a store that was nearly full has enough space to get replicas again. */
-  boolean hasAmpleSpace(long maxValueBytes) {
+  boolean hasAmpleSpace() {
     return stored.get() < maxBytes - maxBytes / 5
-        && spareBytes(maxValueBytes) >= diskSize() / 50
+        && spareBytes() >= diskSize() / 50
         && !isOutOfInodes();
   }
 
-  private long spareBytes(long maxValueBytes) {
+  private long spareBytes() {
     return free() - Fullness.threshold(diskSize(), reservedBytes, maxValueBytes);
   }
 
