@@ -446,6 +446,7 @@
                 <environment>
                   <JAVA_HOME>/opt/java</JAVA_HOME>
                   <PATH>/usr/bin:/opt/java/bin</PATH>
+                  <RINGO_START_COMMAND>docker restart CONTAINER</RINGO_START_COMMAND>
                 </environment>
                 <ports>
                   <port>9000</port>

@@ -34,7 +34,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await state(page, 'read-only');
   assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ (second|minute)s? ago$/);
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));
-  assert.match(await row(page, 'Still works'), /^Everything can be read\. Values can be put/);
+  assert.match(await row(page, 'Still works'), /^Puts can fail.*Everything else works/);
   assert.match(await row(page, 'What to do'), /^Free up space.*\.\/ringo ring Step by step: disk full$/);
   await page.locator('.nodes [data-state=bad]', { hasText: /read-only.*full/ }).waitFor();
   await isAccessible(page, 'a full disk');

@@ -140,8 +140,7 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
   /** Opens a directory as {@link #open} does, but writes nothing, and fails if it is empty. */
   public static NodeDirectory read(Path path) throws IOException {
     if (!Files.isDirectory(path) || !Files.exists(path.resolve(FILE))) {
-      throw new IOException(
-          path + " is not a node directory: create one with './ringo create-node'");
+      throw new IOException(path + " is not a node directory: create one with 'ringo create-node'");
     }
     DirectoryFormat.check(path);
     Contents contents = contentsOf(CheckedFile.orCopy(path.resolve(FILE)));
@@ -169,14 +168,13 @@ public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFai
   private static NodeDirectory openWithoutFile(Path path, String name) throws IOException {
     if (!isEmpty(path)) {
       throw new IOException(
-          path
-              + " is not empty and is not a node directory: create one with './ringo create-node'");
+          path + " is not empty and is not a node directory: create one with 'ringo create-node'");
     }
     try {
       return initialize(path, NodeId.parse(name));
     } catch (IllegalArgumentException e) {
       String problem = " is not a node directory, whose name must be 32 hex digits";
-      throw new IOException(path + problem + ": create one with './ringo create-node'", e);
+      throw new IOException(path + problem + ": create one with 'ringo create-node'", e);
     }
   }
 

@@ -3,6 +3,9 @@ package dev.ringo.monitoring;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.replica.store.StoreHealth;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
 
 /**
  * Advice for an operator while something is wrong.
@@ -15,105 +18,165 @@ import java.util.List;
 public record Advice(String works, String todo, String command, String page) {
 
   private static final String ALL = "Everything can be read and written.";
-  private static final String NOTHING = "Nothing can be read or written.";
   private static final String MOST_LOST = "operations/most-nodes-lost";
+  private static final String ADD_NODES = "operations/add-and-remove-nodes";
+  private static final String START = "./ringo start";
+
+  /** Leaves it to {@link #limitedBy} to say what works. */
+  private Advice(String todo, String command, String page) {
+    this(ALL, todo, command, page);
+  }
 
   static final Advice WAIT =
-      new Advice(
-          ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "operations/monitor");
+      new Advice("Wait: the replicas are being rebuilt.", "./ringo status", "operations/monitor");
 
   static final Advice UNBLOCK =
       new Advice(
-          ALL,
           "Look for a node that is nearly full or has damaged data, and for errors in the nodes' logs.",
           "./ringo ring",
           "operations/monitor");
 
   static final Advice REPLACE_DISK =
       new Advice(
-          ALL,
           "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",
           "./ringo status",
           "operations/broken-disk");
 
   static final Advice SLOW_DISK =
       new Advice(
-          ALL,
           "Stop other work on the slow node's disk, or replace it. The store is used again once it keeps up.",
           "iostat -x 5",
           "operations/broken-disk");
 
   static final Advice SCRUB =
       new Advice(
-          "Values that are damaged in all replicas cannot be read. Everything else works.",
           "Damage is repaired if any replica is intact. Put the objects that this command names again, or delete them. If damage stays without a name, see 'ringo scrub --discard'.",
           "./ringo scrub --status",
           "operations/damaged-data");
 
   static final Advice CHOOSE_HISTORY =
       new Advice(
-          "Requests succeed, but lack what was written to the other history.",
           "Nodes were restored or copied. Stop those of one history, and salvage their directories.",
           "",
           "operations/damaged-data");
 
   static final Advice RENEW =
       new Advice(
-          "Open connections continue. Clients and other nodes cannot open new ones to this node.",
           "Replace tls.key and tls.crt, or rotate the CA if it has expired. No restart is needed.",
           "openssl x509 -noout -enddate -in DIRECTORY/tls.crt",
           "operations/certificates");
 
   static final Advice REPORT =
       new Advice(
-          ALL,
           "This should never happen: keep the directories and the logs of the nodes, and report"
               + " it.",
           "./ringo ring",
           "operations/damaged-data");
 
+  /** Says what works despite all problems, not only the one that this advice solves. */
+  Advice limitedBy(ClusterHealth health) {
+    return new Advice(impactOf(health).orElse(works), todo, command, page);
+  }
+
+  private static Optional<String> impactOf(ClusterHealth health) {
+    boolean isOffline = health.unavailable() + health.missing() > 0;
+    if (health.metadata().isInMinority()) {
+      return Optional.of(
+          "Nothing can be written through this node. It returns the values that it holds.");
+    } else if (health.nodes() == 0) {
+      return Optional.of("Nothing can be read or written.");
+    } else if (isOffline && health.unavailable() == health.chunks()) {
+      return Optional.of(
+          "Nothing can be written. A get with read=any returns the data on the reachable nodes.");
+    }
+    StringJoiner limits = new StringJoiner(" ", "", " Everything else works.").setEmptyValue("");
+    if (isOffline || !health.truncated().isEmpty()) {
+      limits.add("Requests that need an offline chunk fail.");
+    }
+    if (health.damaged() > 0) {
+      limits.add("Values that are damaged in all replicas cannot be read.");
+    }
+    if (health.differing() > 0) {
+      limits.add("A get may return either of two entries that differ.");
+    }
+    if (isOutOfDescriptors(health)) {
+      limits.add("Requests that need a new file or connection on the named nodes fail.");
+    } else if (!health.readOnlyNodes().isEmpty()) {
+      limits.add("Puts can fail, unless they go through and to other nodes.");
+    }
+    if (health.certificate().filter(CertificateExpiry::hasPassed).isPresent()) {
+      limits.add("No new connection reaches a node whose certificate has expired.");
+    }
+    if (!health.metadata().diverged().isEmpty()) {
+      limits.add("Reads lack what was written to the other history.");
+    }
+    return Optional.of(limits.toString()).filter(it -> !it.isEmpty());
+  }
+
+  /**
+   * Adapts the command, which is written for a checkout, to how this node was installed.
+   *
+   * @param environment has {@code RINGO_PROGRAM} in a release, and {@code RINGO_START_COMMAND} if a
+   *     service manager starts the node
+   */
+  Advice installedAs(Map<String, String> environment) {
+    String start = environment.get("RINGO_START_COMMAND");
+    if (start != null && command.startsWith(START)) {
+      // A new node must be installed and configured first, as the page describes.
+      return new Advice(works, todo, page.equals(ADD_NODES) ? "" : start, page);
+    }
+    String program = environment.getOrDefault("RINGO_PROGRAM", "./ringo");
+    return new Advice(works, todo, command.replace("./ringo", program), page);
+  }
+
   static Advice moreNodes(ClusterHealth health) {
     return new Advice(
-        health.nodes() == 0 ? NOTHING : ALL,
         "Add nodes until there are " + Math.max(1, health.targetReplicas()) + ".",
-        start(health, "") + " --join HOST:PORT",
-        "operations/add-and-remove-nodes");
+        start(health, ""),
+        ADD_NODES);
+  }
+
+  static Advice morePlaces(ClusterHealth health) {
+    return new Advice(
+        "Add a node in a zone that has fewer than two with free space, or in a new zone. Without zones, the same applies to hosts.",
+        start(health, ""),
+        ADD_NODES);
+  }
+
+  private static boolean isOutOfDescriptors(ClusterHealth health) {
+    return health.readOnlyNodes().stream()
+        .anyMatch(node -> StoreHealth.isOutOfDescriptors(node.reason()));
   }
 
   static Advice freeSpace(ClusterHealth health) {
-    if (health.readOnlyNodes().stream()
-        .anyMatch(node -> StoreHealth.isOutOfDescriptors(node.reason()))) {
+    if (isOutOfDescriptors(health)) {
       return new Advice(
-          "Requests that need a new file or connection on that node fail.",
           "Raise the node's limit of open files (ulimit -n, or LimitNOFILE in systemd), and restart it.",
           "./ringo ring",
           "operations/restart-and-upgrade");
     }
     return new Advice(
-        "Everything can be read. Values can be put where enough other nodes have free" + " space.",
         health.onDisk()
-            ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace"
-                + " it."
+            ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace it."
             : "Add nodes, or raise ringo.memory.max-bytes.",
         "./ringo ring",
         "operations/disk-full");
   }
 
   private static String start(ClusterHealth health, String node) {
-    return "./ringo start" + (health.onDisk() ? " --data DIRECTORY" + node : "");
+    return START + (health.onDisk() ? " --data DIRECTORY" + node : "") + " --join HOST:PORT";
   }
 
   static Advice restart(ClusterHealth health) {
     boolean isOne = health.missingNodes().size() < 2;
     String directory = health.missingNodes().stream().findFirst().map(Advice::idOf).orElse("");
     return new Advice(
-        ALL,
         isOne
             ? "Restart the node. If its disk is lost, first create an empty directory with the"
                 + " same name."
             : "Restart the missing nodes. If a disk is lost, first create an empty directory"
                 + " with the same name.",
-        start(health, directory) + " --join HOST:PORT",
+        start(health, directory),
         "operations/replace-a-machine");
   }
 
@@ -125,38 +188,36 @@ public record Advice(String works, String todo, String command, String page) {
 
   static Advice restoreMajority(ClusterHealth health) {
     return new Advice(
-        "Nothing can be written through this node. It returns the values that it holds.",
-        "Restart the missing nodes, or repair the network. Continue without a majority only if its"
-            + " disks are permanently lost: this command shows what would be lost.",
+        health.missingNodes().isEmpty()
+            ? "No node is missing: check the network and the nodes' logs. If these say that most voters have lost their votes, this command shows how to continue."
+            : "Restart the missing nodes, or repair the network. Continue without a majority only if its disks are permanently lost: this command shows what would be lost.",
         ("./ringo forget " + String.join(" ", health.forgettable())).strip(),
         MOST_LOST);
   }
 
+  /** Advises on offline chunks, and names only the nodes that they wait for. */
   static Advice restartOrForget(ClusterHealth health) {
-    long working = health.chunks() - health.unavailable();
-    String works =
-        working == 0
-            ? "Nothing can be written. A get with read=any returns the data on the reachable"
-                + " nodes."
-            : "All other domains can be read and written.";
-    List<String> awaited = health.outage().awaitedNodes();
-    if (health.nodes() > 0 && (awaited.isEmpty() || !health.forgettable().containsAll(awaited))) {
-      return health.unavailable() > 0
-          ? new Advice(
-              works,
-              "Bring back a disk with an intact in-sync replica. If there is none, continue from what the remaining replicas can read, and then run 'ringo salvage' on their nodes' directories.",
-              "./ringo accept-loss DOMAIN",
-              MOST_LOST)
-          : new Advice(
-              works,
-              "If this persists, restore the affected domains and tables from a backup. If a single replica has only lost its file, 'ringo accept-loss' continues without it.",
-              "./ringo domains",
-              MOST_LOST);
+    List<String> awaited =
+        health.nodes() == 0 ? health.forgettable() : health.outage().awaitedNodes();
+    if (!awaited.isEmpty() && health.forgettable().containsAll(awaited)) {
+      return new Advice(
+          "Restart the missing nodes with their disks to recover without data loss. Continue without them only if their disks are permanently lost: this command shows what would be lost.",
+          "./ringo forget " + String.join(" ", awaited),
+          MOST_LOST);
+    } else if (health.unavailable() > health.outage().causes().undecodable()) {
+      return new Advice(
+          "Bring back a disk with an intact in-sync replica. If there is none, continue from what the remaining replicas can read, and then run 'ringo salvage' on their nodes' directories.",
+          "./ringo accept-loss DOMAIN",
+          MOST_LOST);
+    } else if (health.unavailable() > 0) {
+      return new Advice(
+          "Bring back the disks with the other fragments. If you have only copies of their directories, salvage them together with those of the remaining nodes. Otherwise restore the bucket from a backup.",
+          "./ringo salvage NODE_DIRECTORY...",
+          "operations/erasure-coding");
     }
     return new Advice(
-        health.nodes() == 0 ? NOTHING : works,
-        "Restart the missing nodes with their disks to recover without data loss. Continue without them only if their disks are permanently lost: this command shows what would be lost.",
-        "./ringo forget " + String.join(" ", health.forgettable()),
+        "If this persists, restore the affected domains and tables from a backup. If a single replica has only lost its file, 'ringo accept-loss' continues without it.",
+        "./ringo domains",
         MOST_LOST);
   }
 }

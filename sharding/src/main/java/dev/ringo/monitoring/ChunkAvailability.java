@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +40,8 @@ public record ChunkAvailability(
    *
    * @param offline the first chunk of each domain or table with a missing or unavailable one
    * @param awaited the absent stores that those chunks wait for
+   * @param weak the placements of the incomplete chunks
+   * @param undecodable the number of offline chunks that are coded, and have too few fragments
    */
   public record Totals(
       int targetReplicas,
@@ -48,7 +51,9 @@ public record ChunkAvailability(
       long unavailable,
       long lone,
       List<ChunkInfo> offline,
-      List<StoreId> awaited) {}
+      List<StoreId> awaited,
+      Set<Placement> weak,
+      long undecodable) {}
 
   /**
    * The condition of a chunk.
@@ -57,6 +62,7 @@ public record ChunkAvailability(
    * @param complete the number of copies in those that an owner could continue from
    */
   private record Condition(
+      Placement placement,
       List<StoreId> survivors,
       int complete,
       List<StoreId> awaited,
@@ -69,9 +75,10 @@ public record ChunkAvailability(
     final Map<Integer, Long> targets = new HashMap<>();
     final Map<DomainName, Long> offline = new HashMap<>();
     final Map<StoreId, Long> awaited = new HashMap<>();
+    final Map<Placement, Long> weak = new HashMap<>();
     long present;
     long missing;
-    long incomplete;
+    long undecodable;
     long unavailable;
     long lone;
 
@@ -84,7 +91,10 @@ public record ChunkAvailability(
       } else {
         targets.merge(condition.target, chunks, Long::sum);
         present += chunks;
-        incomplete += condition.isIncomplete ? chunks : 0;
+        if (condition.isIncomplete) {
+          weak.merge(condition.placement, chunks, Long::sum);
+        }
+        undecodable += (condition.isOffline && condition.placement.k() > 1) ? chunks : 0;
         unavailable += condition.isOffline ? chunks : 0;
         lone += (condition.complete == 1 && condition.target > 1) ? chunks : 0;
       }
@@ -99,14 +109,16 @@ public record ChunkAvailability(
           keysOf(targets).reduce(0, Math::max),
           present,
           missing,
-          incomplete,
+          weak.values().stream().reduce(0L, Long::sum),
           unavailable,
           lone,
           keysOf(offline)
               .sorted(Comparator.comparing(name -> name.baseName().latin1()))
               .map(name -> domains.find(name).orElseThrow().first())
               .toList(),
-          keysOf(awaited).sorted().toList());
+          keysOf(awaited).sorted().toList(),
+          keysOf(weak).collect(Collectors.toSet()),
+          undecodable);
     }
 
     private static <K> Stream<K> keysOf(Map<K, Long> counts) {
@@ -280,6 +292,7 @@ public record ChunkAvailability(
                 || !awaited.isEmpty()
                 || hasUnreadable);
     return new Condition(
+        placement,
         survivors,
         copies,
         awaited,

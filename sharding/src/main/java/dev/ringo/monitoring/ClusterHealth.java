@@ -196,7 +196,7 @@ public record ClusterHealth(
 
   /** Returns the remedy, and the requests that still succeed; empty if no action is needed. */
   public Optional<Advice> advice() {
-    return Verdict.on(this).advice();
+    return Verdict.on(this).advice().map(it -> it.limitedBy(this).installedAs(System.getenv()));
   }
 
   /** Returns the time when a bad state began, as far as the nodes that answered know. */

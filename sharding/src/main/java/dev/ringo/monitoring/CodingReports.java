@@ -3,6 +3,7 @@ package dev.ringo.monitoring;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.coding.Slot;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.ring.DomainName;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells how far erasure coding has come, and whether the cluster has a place for it. */
 public record CodingReports(Catalog catalog, ClusterView view, NodeRpc rpc) {
@@ -75,17 +77,21 @@ public record CodingReports(Catalog catalog, ClusterView view, NodeRpc rpc) {
 
   private Optional<String> shortage(int k, Predicate<NodeId> isAvailable) {
     Ring ring = view.membership().ring();
+    return shortage(
+        k, ring.nodes().stream().filter(isAvailable.and(node -> !ring.isFull(node))), view.image());
+  }
+
+  /** Returns what some nodes lack to hold all fragments of a code; empty if they can. */
+  static Optional<String> shortage(int k, Stream<NodeId> candidates, ClusterImage image) {
     Map<String, Long> nodes =
-        ring.nodes().stream()
-            .filter(isAvailable.and(node -> !ring.isFull(node)))
-            .collect(Collectors.groupingBy(view.image()::failureDomainOf, Collectors.counting()));
+        candidates.collect(Collectors.groupingBy(image::failureDomainOf, Collectors.counting()));
     long places = nodes.values().stream().mapToLong(count -> Math.min(count, Slot.PARITY)).sum();
     int slots = k + Slot.PARITY;
     return places >= slots
         ? Optional.empty()
         : Optional.of(
             ("%s needs %d nodes, at most two in a zone, or without zones on a host. The running nodes with free space"
-                    + " offer %d such places (%s). Start any nodes that 'ringo status' lists as missing, or"
+                    + " offer %d such places (%s). Bring back nodes that are missing or nearly full, or"
                     + " add %d more in zones or on hosts that have fewer than two")
                 .formatted(Slot.codeName(k), slots, places, describe(nodes), slots - places));
   }

@@ -1,13 +1,16 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.metadata.ChunkCounts.Placement;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
 import dev.ringo.ring.StoreId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -31,12 +34,21 @@ public record Outage(
     List<String> rolledBack,
     List<String> criticalZones,
     List<RetiredStore> retired,
-    List<NodeName> slow) {
+    List<NodeName> slow,
+    Causes causes) {
 
   public static final Outage NONE =
       new Outage(
-          List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of(),
-          List.of());
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Causes.NONE);
 
   private static final int MAX_NAMED = 100;
 
@@ -47,6 +59,36 @@ public record Outage(
    *     an empty disk
    */
   public record AwaitedStore(StoreId store, String name, boolean isReplaced) {}
+
+  /**
+   * Why chunks are incomplete or offline.
+   *
+   * @param hasAbsentReplica whether an incomplete chunk has a replica on a node that is gone
+   * @param shortage what the cluster lacks to place all fragments of an incomplete chunk
+   * @param undecodable the number of offline chunks that are coded, and have too few fragments
+   */
+  public record Causes(boolean hasAbsentReplica, Optional<String> shortage, long undecodable) {
+
+    public static final Causes NONE = new Causes(false, Optional.empty(), 0);
+
+    private static Causes of(ChunkAvailability.Totals chunks, ClusterImage image, Ring ring) {
+      return new Causes(
+          chunks.weak().stream()
+              .flatMap(it -> it.stores().stream())
+              .anyMatch(store -> !ring.hosts().containsKey(store.node())),
+          chunks.weak().stream()
+              .filter(it -> it.k() > 1)
+              .flatMap(it -> CodingReports.shortage(it.k(), placesFor(it, ring), image).stream())
+              .findFirst(),
+          chunks.undecodable());
+    }
+
+    /** A full node gets no new fragment, but keeps the one that it has. */
+    private static Stream<NodeId> placesFor(Placement chunk, Ring ring) {
+      List<NodeId> holders = chunk.stores().stream().map(StoreId::node).toList();
+      return ring.nodes().stream().filter(node -> !ring.isFull(node) || holders.contains(node));
+    }
+  }
 
   /** A node whose data disk is broken. */
   public record RetiredStore(NodeName node, DiskFailure failure) {
@@ -76,7 +118,8 @@ public record Outage(
         image.retired().stream()
             .map(it -> new RetiredStore(it.name(), it.history().failure().orElseThrow()))
             .toList(),
-        image.slow().stream().map(StoreRegistration::name).toList());
+        image.slow().stream().map(StoreRegistration::name).toList(),
+        Causes.of(chunks, image, ring));
   }
 
   private static List<DomainName> offline(ChunkAvailability.Totals chunks, boolean isTable) {

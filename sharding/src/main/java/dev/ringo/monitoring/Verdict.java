@@ -64,8 +64,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
 
   private Verdict withSlow(ClusterHealth health) {
     List<String> slow = health.outage().slow().stream().map(Object::toString).toList();
-    boolean isWorst =
-        health.missingNodes().isEmpty() && advice.map(Advice.WAIT::equals).orElse(true);
+    boolean isWorst = advice.map(Advice.WAIT::equals).orElse(health.missingNodes().isEmpty());
     return slow.isEmpty()
         ? this
         : new Verdict(
@@ -165,7 +164,8 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           lost,
           Advice.restartOrForget(health),
           count(health.unavailable(), "chunk is", "chunks are")
-              + " offline: no in-sync replica is reachable.");
+              + " offline: "
+              + whyOffline(health));
     } else if (health.missing() > 0) {
       return new Verdict(
           lost,
@@ -197,23 +197,8 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           State.UNDER_REPLICATED,
           Advice.restart(health),
           unresponsive + (health.incomplete() > 0 ? "; " + underReplicated + "." : "."));
-    } else if (health.incomplete() > 0
-        && isStalled(health)
-        && health.nodes() >= health.targetReplicas()) {
-      return new Verdict(
-          State.UNDER_REPLICATED,
-          health.missingNodes().isEmpty() ? Advice.UNBLOCK : Advice.restart(health),
-          underReplicated + ", and the rebuild has stalled.");
     } else if (health.incomplete() > 0) {
-      String detail =
-          health.nodes() < health.targetReplicas()
-              ? ": %s nodes are required, and there %s."
-                  .formatted(health.targetReplicas(), are(health.nodes()))
-              : health.catchingUp() > 0 && !hasSlowStore(health)
-                  ? "; " + count(health.catchingUp(), "is", "are") + " catching up."
-                  : ".";
-      return new Verdict(
-          State.UNDER_REPLICATED, underReplicationAdvice(health), underReplicated + detail);
+      return incompleteVerdict(health, underReplicated);
     } else if (health.damaged() > 0) {
       return new Verdict(
           State.UNDER_REPLICATED,
@@ -229,11 +214,40 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     return new Verdict(State.OK, Optional.empty(), healthySummary(health));
   }
 
-  private static Advice underReplicationAdvice(ClusterHealth health) {
-    if (!health.missingNodes().isEmpty()) {
-      return Advice.restart(health);
+  /** Blames missing nodes only if they have replicas, or if there is no place without them. */
+  private static Verdict incompleteVerdict(ClusterHealth health, String underReplicated) {
+    Outage.Causes causes = health.outage().causes();
+    boolean needsMissingNodes = causes.hasAbsentReplica();
+    Advice advice = Advice.WAIT;
+    String detail = ".";
+    if (health.nodes() < health.targetReplicas()) {
+      needsMissingNodes = true;
+      advice = Advice.moreNodes(health);
+      detail =
+          ": %s nodes are required, and there %s."
+              .formatted(health.targetReplicas(), are(health.nodes()));
+    } else if (causes.shortage().isPresent()) {
+      advice = Advice.morePlaces(health);
+      detail = ", and a fragment has no place: " + causes.shortage().get() + ".";
+    } else if (isStalled(health)) {
+      advice = health.damaged() > 0 ? Advice.SCRUB : Advice.UNBLOCK;
+      detail = ", and the rebuild has stalled.";
+    } else if (health.catchingUp() > 0 && !hasSlowStore(health)) {
+      detail = "; " + count(health.catchingUp(), "is", "are") + " catching up.";
     }
-    return health.nodes() < health.targetReplicas() ? Advice.moreNodes(health) : Advice.WAIT;
+    return new Verdict(
+        State.UNDER_REPLICATED,
+        needsMissingNodes && !health.missingNodes().isEmpty() ? Advice.restart(health) : advice,
+        underReplicated + detail);
+  }
+
+  private static String whyOffline(ClusterHealth health) {
+    if (health.outage().causes().undecodable() == health.unavailable()) {
+      return "too few fragments are reachable.";
+    }
+    return health.outage().awaited().isEmpty()
+        ? "the files of all in-sync replicas are damaged or missing."
+        : "no in-sync replica is reachable.";
   }
 
   /** Describes the current activity of a healthy cluster. */

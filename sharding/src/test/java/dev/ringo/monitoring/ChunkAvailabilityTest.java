@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -69,6 +70,14 @@ final class ChunkAvailabilityTest {
     return counts;
   }
 
+  private ChunkCounts.Placement placement() {
+    return ChunkCounts.Placement.of(image.chunks().find(INFO.id()).orElseThrow(), 3);
+  }
+
+  private Outage.Causes causes(Map<NodeId, String> hosts, ReplicaId... reachable) {
+    return Outage.of(with(reachable).totals(counts()), image.cluster(), Ring.of(hosts, 1)).causes();
+  }
+
   private void report(ReplicaId replica, Kind kind) {
     discrepancies.put(replica, Map.of(INFO.id(), kind));
   }
@@ -101,7 +110,7 @@ final class ChunkAvailabilityTest {
     report(Z, Kind.CLOSED);
     for (ReplicaId survivor : List.of(X, Z)) {
       assertThat(with(survivor).totals(counts()))
-          .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of()));
+          .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of(placement()), 0));
       assertThat(with(survivor).acceptLoss(image, INFO.domain())).isEmpty();
     }
   }
@@ -110,7 +119,10 @@ final class ChunkAvailabilityTest {
   void anOfflineChunkAwaitsItsInSyncReplicas() {
     list(List.of(X), Y, Z);
     Totals totals = with(Z).totals(counts());
-    assertThat(totals).isEqualTo(new Totals(3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId())));
+    assertThat(totals)
+        .isEqualTo(
+            new Totals(
+                3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId()), Set.of(placement()), 0));
     Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
     assertThat(outage.storesOf(outage.awaitedNodes().get(0)))
         .as("an unregistered store can be forgotten")
@@ -173,6 +185,22 @@ final class ChunkAvailabilityTest {
     assertThat(with(X, Y, Z, all.get(5)).totals(counts()).unavailable()).isZero();
     assertThat(with(X, Y, Z).totals(counts()).unavailable()).isOne();
     assertThat(with(X, Y, Z).acceptLoss(image, INFO.domain())).isEmpty();
+
+    Map<NodeId, String> hosts = Map.of(X.node(), "a", Y.node(), "b", Z.node(), "c");
+    assertThat(causes(hosts, X, Y, Z).undecodable()).isOne();
+    assertThat(causes(hosts, X, Y, Z, all.get(5)).undecodable()).isZero();
+    assertThat(causes(hosts, X, Y, Z, all.get(5)).shortage().orElseThrow())
+        .startsWith("4+2 needs 6 nodes");
+    assertThat(causes(hosts, all.toArray(ReplicaId[]::new))).isEqualTo(Outage.Causes.NONE);
+  }
+
+  @Test
+  void aNodeThatIsGoneIsACauseOnlyIfAnIncompleteChunkListsIt() {
+    Map<NodeId, String> hosts = Map.of(X.node(), "a", Y.node(), "b");
+    list(List.of(X), Y);
+    assertThat(causes(hosts, X, Y).hasAbsentReplica()).isFalse();
+    list(List.of(X, Y), Z);
+    assertThat(causes(hosts, X, Y).hasAbsentReplica()).isTrue();
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The state of the cluster is the worst one known, and the summary explains it. */
@@ -34,7 +35,7 @@ final class ClusterHealthTest {
   private static ChunkAvailability.Totals chunks(
       int chunks, int missing, int incomplete, int unavailable) {
     return new ChunkAvailability.Totals(
-        3, chunks, missing, incomplete, unavailable, 0, List.of(), List.of());
+        3, chunks, missing, incomplete, unavailable, 0, List.of(), List.of(), Set.of(), 0);
   }
 
   private static NodeHealth on(Report disk) {
@@ -132,6 +133,7 @@ final class ClusterHealthTest {
         State.UNAVAILABLE,
         "The metadata log has no leader: this node reaches no majority of the voters.");
     assertThat(health.advice().orElseThrow().command()).isEqualTo("./ringo forget");
+    assertThat(health.advice().orElseThrow().todo()).startsWith("No node is missing");
   }
 
   @Test
@@ -159,7 +161,7 @@ final class ClusterHealthTest {
             Outage.NONE,
             new MetadataHealth(false, 7, 1, List.of(), List.of("b:2551")));
     assertThat(health.summary()).endsWith("two histories. The other was seen at b:2551.");
-    assertThat(health.advice()).contains(Advice.CHOOSE_HISTORY);
+    assertThat(health.advice()).map(Advice::todo).contains(Advice.CHOOSE_HISTORY.todo());
   }
 
   @Test
@@ -229,7 +231,8 @@ final class ClusterHealthTest {
             List.of(),
             List.of(),
             List.of(),
-            List.of(members.get(1).node()));
+            List.of(members.get(1).node()),
+            Outage.Causes.NONE);
     return ClusterHealth.of(members, List.of(), chunks, outage, MetadataHealth.UNKNOWN);
   }
 
@@ -332,7 +335,7 @@ final class ClusterHealthTest {
     says(
         health(chunks(3, 0, 2, 1), IDLE, catchingUp(1, 9)),
         State.SOME_UNAVAILABLE,
-        "1 chunk is offline: no in-sync replica is reachable.");
+        "1 chunk is offline: the files of all in-sync replicas are damaged or missing.");
     says(
         health(chunks(7, 2, 0, 0), IDLE, IDLE),
         State.SOME_UNAVAILABLE,
@@ -340,7 +343,7 @@ final class ClusterHealthTest {
     says(
         health(chunks(2, 0, 2, 2), IDLE),
         State.UNAVAILABLE,
-        "2 chunks are offline: no in-sync replica is reachable.");
+        "2 chunks are offline: the files of all in-sync replicas are damaged or missing.");
     says(health(chunks(0, 0, 0, 0)), State.UNAVAILABLE, "The cluster has no storage nodes.");
   }
 
@@ -415,7 +418,8 @@ final class ClusterHealthTest {
             List.of(),
             List.of(),
             List.of(),
-            List.of());
+            List.of(),
+            Outage.Causes.NONE);
     List<MemberReport> members = List.of(member(0, true, Optional.of(IDLE)));
     MissingNode missing = new MissingNode(gone, Instant.EPOCH);
     advises(
@@ -433,9 +437,122 @@ final class ClusterHealthTest {
         "operations/replace-a-machine");
   }
 
+  private static final String GONE = "ringo-%032x@h".formatted(9);
+  private static final String UNRELATED = "ringo-%032x@h".formatted(8);
+  private static final NodeHealth DAMAGED = on(new Report(Optional.empty(), 1, 2, 0, 1, 0, 0));
+
+  /** Returns the health of some nodes, beside the missing ones. */
+  private static ClusterHealth because(
+      Outage.Causes causes,
+      ChunkAvailability.Totals chunks,
+      List<NodeHealth> nodes,
+      List<String> awaited,
+      String... missing) {
+    return ClusterHealth.of(
+        IntStream.range(0, nodes.size())
+            .mapToObj(i -> member(i, true, Optional.of(nodes.get(i))))
+            .toList(),
+        Stream.of(missing).map(it -> new MissingNode(it, Instant.EPOCH)).toList(),
+        chunks,
+        new Outage(
+            List.of(),
+            List.of(),
+            awaited.stream()
+                .map(it -> new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), it, false))
+                .toList(),
+            List.of(),
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            causes),
+        MetadataHealth.UNKNOWN);
+  }
+
+  private static ClusterHealth incomplete(Outage.Causes causes, NodeHealth all, String... missing) {
+    return because(causes, chunks(2, 0, 1, 0), List.of(all, all, all), List.of(), missing);
+  }
+
+  private static ClusterHealth offline(long undecodable, List<String> awaited, String... missing) {
+    Outage.Causes causes = new Outage.Causes(!awaited.isEmpty(), Optional.empty(), undecodable);
+    return because(causes, chunks(2, 0, 1, 1), List.of(IDLE, IDLE, IDLE), awaited, missing);
+  }
+
+  @Test
+  void aMissingNodeIsBlamedOnlyForItsOwnReplicas() {
+    NodeHealth stalled = copying(Activity.STALLED, 0);
+    assertThat(incomplete(Outage.Causes.NONE, IDLE, UNRELATED).advice()).contains(Advice.WAIT);
+    assertThat(incomplete(Outage.Causes.NONE, stalled, UNRELATED).advice())
+        .contains(Advice.UNBLOCK);
+    assertThat(incomplete(new Outage.Causes(true, Optional.empty(), 0), stalled, GONE).advice())
+        .map(Advice::page)
+        .contains("operations/replace-a-machine");
+
+    ClusterHealth awaiting = offline(0, List.of(GONE), GONE, UNRELATED);
+    assertThat(awaiting.summary()).startsWith("1 chunk is offline: no in-sync replica is reach");
+    advises(awaiting, "./ringo forget " + GONE, "operations/most-nodes-lost");
+    assertThat(offline(0, List.of(), UNRELATED).summary())
+        .startsWith("1 chunk is offline: the files of all in-sync replicas are damaged or missing");
+  }
+
+  @Test
+  void aChunkThatIsShortOfFragmentsIsSalvaged() {
+    for (List<String> awaited : List.of(List.<String>of(), List.of("a node with a broken disk"))) {
+      ClusterHealth health = offline(1, awaited);
+      says(health, State.SOME_UNAVAILABLE, "1 chunk is offline: too few fragments are reachable.");
+      advises(health, "./ringo salvage NODE_DIRECTORY...", "operations/erasure-coding");
+    }
+    advises(
+        offline(1, List.of(GONE), GONE), "./ringo forget " + GONE, "operations/most-nodes-lost");
+  }
+
+  @Test
+  void aFragmentWithoutAPlaceIsNamedInsteadOfAWaitOrAStall() {
+    Outage.Causes causes = new Outage.Causes(false, Optional.of("zone b has 1"), 0);
+    for (Activity activity : Activity.values()) {
+      ClusterHealth health = incomplete(causes, copying(activity, 0));
+      says(
+          health,
+          State.UNDER_REPLICATED,
+          "1 chunk is under-replicated, and a fragment has no place: zone b has 1.");
+      assertThat(health.advice().orElseThrow().todo()).startsWith("Add a node in a zone");
+    }
+  }
+
+  private static String works(ClusterHealth health) {
+    return health.advice().orElseThrow().works();
+  }
+
+  @Test
+  void theImpactCoversAllProblemsNotOnlyTheWorst() {
+    NodeHealth full = on(new Report(Optional.of("full"), 0, 2, 0, 0, 0, 0));
+    assertThat(works(incomplete(Outage.Causes.NONE, IDLE))).startsWith("Everything can be read");
+    assertThat(works(incomplete(Outage.Causes.NONE, DAMAGED)))
+        .startsWith("Values that are damaged");
+    assertThat(works(health(on(new Report(Optional.empty(), 1, 2, 0, 0, 1, 0)))))
+        .contains("differ");
+    assertThat(works(health(chunks(2, 0, 1, 1), full, DAMAGED)))
+        .contains("offline chunk", "damaged", "Puts can fail")
+        .endsWith("Everything else works.");
+  }
+
+  @Test
+  void commandsFitTheInstallation() {
+    Advice restart = since(Map.of(), Map.of()).advice().orElseThrow();
+    Advice add = health(chunks(2, 0, 2, 0), IDLE, IDLE).advice().orElseThrow();
+    Map<String, String> archive = Map.of("RINGO_PROGRAM", "/opt/bin/ringo");
+    Map<String, String> service =
+        Map.of("RINGO_PROGRAM", "ringo", "RINGO_START_COMMAND", "systemctl restart ringo");
+    assertThat(restart.installedAs(archive).command()).startsWith("/opt/bin/ringo start --data");
+    assertThat(restart.installedAs(service).command()).isEqualTo("systemctl restart ringo");
+    assertThat(add.installedAs(service).command()).isEmpty();
+    assertThat(Advice.WAIT.installedAs(service).command()).isEqualTo("ringo status");
+  }
+
   @Test
   void writesGoToASingleDiskOnlyIfThereIsNoOther() {
-    var lone = new ChunkAvailability.Totals(3, 1, 0, 1, 0, 1, List.of(), List.of());
+    var lone = new ChunkAvailability.Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of(), 0);
     assertThat(health(lone, IDLE).summary()).endsWith("Writes go to a single disk.");
     assertThat(health(lone, IDLE, IDLE).summary()).doesNotContain("single disk");
   }

@@ -3,6 +3,7 @@ package dev.ringo.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.ChunkCounts;
+import dev.ringo.metadata.ChunkCounts.Placement;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainRecord;
@@ -203,7 +204,9 @@ final class IncrementalHealthTest {
         all.stream().mapToLong(Totals::unavailable).sum(),
         all.stream().mapToLong(Totals::lone).sum(),
         all.stream().flatMap(it -> it.offline().stream()).distinct().toList(),
-        all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList());
+        all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList(),
+        all.stream().flatMap(it -> it.weak().stream()).collect(Collectors.toSet()),
+        0);
   }
 
   private Totals recount(DomainImage domain, ChunkId id) {
@@ -235,13 +238,14 @@ final class IncrementalHealthTest {
       }
     }
     if (readable == 0) {
-      return new Totals(0, 0, 1, 0, 0, 0, List.of(domain.first()), awaited);
+      return new Totals(0, 0, 1, 0, 0, 0, List.of(domain.first()), awaited, Set.of(), 0);
     }
     int target = domain.replicaCount();
     int incomplete = verified < Math.max(target, state.replicas().size()) ? 1 : 0;
     int lone = (complete == 1 && target > 1) ? 1 : 0;
+    Set<Placement> weak = incomplete > 0 ? Set.of(Placement.of(state, target)) : Set.of();
     return complete > 0 || mayElect
-        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of())
-        : new Totals(target, 1, 0, incomplete, 1, lone, List.of(domain.first()), awaited);
+        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of(), weak, 0)
+        : new Totals(target, 1, 0, incomplete, 1, lone, List.of(domain.first()), awaited, weak, 0);
   }
 }

@@ -205,7 +205,9 @@ abstract class FakeStatus extends AbstractRingoClient {
             0,
             0,
             List.of(),
-            List.of());
+            List.of(),
+            Set.of(),
+            0);
     return done(ClusterHealth.of(health, List.of(), chunks, outage, MetadataHealth.UNKNOWN));
   }
 

@@ -144,7 +144,8 @@ final class StatusTest {
             List.of(),
             List.of(),
             List.of(),
-            List.of(A));
+            List.of(A),
+            Outage.Causes.NONE);
     try {
       assertThat(gateway.get("/mon/ring/health").text())
           .contains("\"slow_stores\":[\"" + A + "\"]");

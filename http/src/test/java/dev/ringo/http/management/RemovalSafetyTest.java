@@ -106,7 +106,8 @@ final class RemovalSafetyTest {
             List.of(),
             List.of(),
             List.of(),
-            List.of());
+            List.of(),
+            Outage.Causes.NONE);
     assertThat(down()).contains("last writes: prices");
   }
 

@@ -208,11 +208,12 @@ public final class TlsBootstrap {
       }
       if (isNew) {
         out.println("To add another machine, run this on it within an hour:");
+        String program = System.getenv().getOrDefault("RINGO_PROGRAM", "./ringo");
         String option =
-            data.map(parent -> "--data $(./ringo create-node " + quoted(parent) + ")")
+            data.map(parent -> "--data $(" + program + " create-node " + quoted(parent) + ")")
                 .orElse("--tls tls");
         out.println(
-            "./ringo start " + option + " --invitation " + invitation(authority.get(), address));
+            program + " start " + option + " --invitation " + invitation(authority.get(), address));
         out.flush();
       }
     } catch (IOException e) {

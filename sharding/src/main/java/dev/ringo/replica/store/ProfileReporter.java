@@ -56,8 +56,7 @@ public final class ProfileReporter {
 
   private void report() {
     boolean hasAmpleSpace = isFull && limit.hasAmpleSpace();
-    if (fullness.update(limit.isNearlyFull(), hasAmpleSpace, System.nanoTime())
-        != isFull) {
+    if (fullness.update(limit.isNearlyFull(), hasAmpleSpace, System.nanoTime()) != isFull) {
       isFull = !isFull;
       LOG.info(
           isFull

@@ -358,7 +358,7 @@ public final class Reads {
             stripe ->
                 new Failure(
                     Reason.UNAVAILABLE,
-                    "the value is erasure-coded, and only %d of the %d fragments that it needs are reachable: start the nodes that 'ringo status' lists as missing"
+                    "the value is erasure-coded, and only %d of the %d fragments that it needs are reachable: 'ringo status' says what to do"
                         .formatted(
                             stripe.reachable().size(), stripe.state().coding().orElseThrow().k())));
   }

@@ -129,7 +129,8 @@ final class UnlistedDomainsTest {
           .untilAsserted(
               () ->
                   assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
-                      .isEqualTo("1 chunk is offline: no in-sync replica is reachable."));
+                      .isEqualTo(
+                          "1 chunk is offline: the files of all in-sync replicas are damaged or missing."));
     }
   }
 }

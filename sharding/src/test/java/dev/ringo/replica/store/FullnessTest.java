@@ -14,7 +14,8 @@ final class FullnessTest {
     long mib = 1 << 20;
     assertThat(Fullness.threshold(1000 * mib, 64 * mib, 100 * mib)).isEqualTo(174 * mib + mib / 4);
     assertThat(Fullness.threshold(1000 * mib, 200 * mib, 100 * mib)).isEqualTo(310 * mib + mib / 4);
-    assertThat(Fullness.threshold(16L << 40, 0, 1024 * mib)).isEqualTo((1024 + 2048) * mib + mib / 4);
+    assertThat(Fullness.threshold(16L << 40, 0, 1024 * mib))
+        .isEqualTo((1024 + 2048) * mib + mib / 4);
   }
 
   @Test

@@ -88,7 +88,10 @@ final class DiskFullIT {
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=200m", "ringo-test", directory),
         "a file system can be mounted");
-    NodeSpec spec = NodeSpec.SMALL.withData(data).withSettings("ringo.store.min-free-space=64MiB", "ringo.value.max=8MiB");
+    NodeSpec spec =
+        NodeSpec.SMALL
+            .withData(data)
+            .withSettings("ringo.store.min-free-space=64MiB", "ringo.value.max=8MiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-reserve"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient client = GatewayClient.of(cluster, "other", other, SHORT);

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The deletion of a system table. */
@@ -48,7 +49,7 @@ final class LostTableTest {
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),
         List.of(),
-        new ChunkAvailability.Totals(3, 1, 0, 0, unavailable, 0, List.of(), List.of()),
+        new ChunkAvailability.Totals(3, 1, 0, 0, unavailable, 0, List.of(), List.of(), Set.of(), 0),
         Outage.NONE,
         MetadataHealth.UNKNOWN);
   }

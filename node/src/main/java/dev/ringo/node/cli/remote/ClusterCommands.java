@@ -90,7 +90,11 @@ public final class ClusterCommands {
   private static void printAdvice(Advice advice) {
     System.out.println("impact: " + advice.works());
     System.out.println("action: " + advice.todo());
-    System.out.println("    " + advice.command());
+    System.out.println(
+        "    "
+            + (advice.command().isEmpty()
+                ? "see docs/" + advice.page() + ".md"
+                : advice.command()));
   }
 
   private static void printMetadata(HealthReply.Log log) {
