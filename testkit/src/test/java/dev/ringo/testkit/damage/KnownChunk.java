@@ -1,0 +1,239 @@
+package dev.ringo.testkit.damage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.testkit.damage.Harm.Part;
+import dev.ringo.testkit.damage.Harm.Target;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The first chunk of a bucket, or the only partition of a table, with known values. It judges its
+ * replicas by the bytes in their directories, and uses neither the server's code nor its state.
+ */
+final class KnownChunk {
+
+  private static final int SMALL = 2_000;
+
+  /** Two of them fill a chunk. */
+  private static final int LARGE = 300_000;
+
+  private static final int REPLICAS = 3;
+  private static final int SLOTS = 5;
+
+  private final Target target;
+  private final String name;
+  private final UnprivilegedNodes nodes;
+  private final Random random;
+  private final Map<String, String> values = new LinkedHashMap<>();
+
+  /** The contents of the fragments by file name, as they were before any harm. */
+  private final Map<String, String> fragments = new HashMap<>();
+
+  private String directory = "";
+
+  KnownChunk(Target target, String name, UnprivilegedNodes nodes, long seed) {
+    this.target = target;
+    this.name = name;
+    this.nodes = nodes;
+    this.random = new Random(seed ^ name.hashCode());
+  }
+
+  private String path() {
+    return (target == Target.TABLE ? "/mon/table/" : "/mon/s3/") + name;
+  }
+
+  /** Creates the chunk with a few small values, and waits until it has its replicas. */
+  void create(NodeClient client) throws IOException {
+    boolean isTable = target == Target.TABLE;
+    client.ok(isTable ? "POST" : "PUT", path() + (isTable ? "?create&partitions=1" : ""), "");
+    for (int i = 0; i < 4; i++) {
+      values.put("first-" + i, put(client, "first-" + i, SMALL));
+    }
+    TestCluster.await().until(() -> directoriesWith(values.get("first-3")).size() == REPLICAS);
+    directory = directoriesWith(values.get("first-3")).get(0).getFileName().toString();
+  }
+
+  private List<Path> directoriesWith(String value) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Path replica : nodes.directories().stream().flatMap(KnownChunk::list).toList()) {
+      if (Part.DIRECTORY.matches(replica) && read(replica.resolve("data")).contains(value)) {
+        found.add(replica);
+      }
+    }
+    return found;
+  }
+
+  /** Makes the chunk what its target says. It is ready once it has no {@link #faults}. */
+  void fill(NodeClient client) throws IOException {
+    if (target == Target.TABLE) {
+      // Overwrites cause a compaction, which moves the first values to a snapshot.
+      for (int i = 0; i < 4; i++) {
+        values.put("overwritten", put(client, "overwritten", 4 * SMALL));
+      }
+      TestCluster.await().until(() -> find(Part.SNAPSHOT).size() >= REPLICAS);
+      values.put("last", put(client, "last", 4 * SMALL));
+      return;
+    }
+    values.put("large-0", put(client, "large-0", LARGE));
+    if (target != Target.OPEN_CHUNK) {
+      values.put("large-1", put(client, "large-1", LARGE));
+      put(client, "in-the-next-chunk", 1);
+    }
+    if (target == Target.CODED_CHUNK) {
+      client.ok("POST", "/mon/coding/" + name + "?code=3%2B2&after=1s", "");
+    }
+  }
+
+  /** Waits until all replicas are complete, and remembers the fragments. */
+  void awaitReady() throws IOException {
+    if (target == Target.CODED_CHUNK) {
+      TestCluster.await()
+          .until(() -> fragmentFiles().size() == 2 * SLOTS && find(Part.BLOB).isEmpty());
+      for (Path file : fragmentFiles()) {
+        fragments.put(file.getFileName().toString(), read(file));
+      }
+    }
+    TestCluster.await().alias(name).until(this::faults, List::isEmpty);
+  }
+
+  private List<Path> fragmentFiles() {
+    return Stream.concat(find(Part.DATA_FRAGMENT).stream(), find(Part.PARITY_FRAGMENT).stream())
+        .toList();
+  }
+
+  private String put(NodeClient client, String key, int size) throws IOException {
+    byte[] bytes = new byte[size];
+    random.nextBytes(bytes);
+    String value = new String(bytes, ISO_8859_1);
+    client.ok("PUT", path() + "/" + key, value);
+    return value;
+  }
+
+  /** Returns a part of all replicas, in the order of the nodes. */
+  List<Path> find(Part part) {
+    return nodes.directories().stream()
+        .map(node -> node.resolve(directory))
+        .filter(Files::exists)
+        .flatMap(replica -> Stream.concat(Stream.of(replica), list(replica)))
+        .filter(part::matches)
+        .toList();
+  }
+
+  List<Path> quarantined() {
+    String prefix = "damaged." + directory.substring(directory.indexOf('-') + 1);
+    return nodes.directories().stream()
+        .flatMap(KnownChunk::list)
+        .filter(it -> it.getFileName().toString().startsWith(prefix))
+        .toList();
+  }
+
+  /** Returns what is wrong; nothing if there are enough complete replicas, and all fragments. */
+  List<String> faults() throws IOException {
+    List<String> faults = new ArrayList<>();
+    Set<String> slots = new HashSet<>();
+    int complete = 0;
+    for (Path replica : find(Part.DIRECTORY)) {
+      Optional<String> fault = faultOf(replica);
+      fault.ifPresent(it -> faults.add(replica + " " + it));
+      complete += fault.isEmpty() ? 1 : 0;
+      if (fault.isEmpty() && target == Target.CODED_CHUNK) {
+        slots.addAll(intactSlotsIn(replica));
+      }
+    }
+    boolean isCoded = target == Target.CODED_CHUNK;
+    if (isCoded ? slots.size() == SLOTS && complete >= SLOTS : complete >= REPLICAS) {
+      return List.of();
+    }
+    faults.add(
+        name + " has " + complete + " complete replicas" + (isCoded ? ", with " + slots : ""));
+    return faults;
+  }
+
+  /** Returns the slots for which a replica has the fragments of both large values. */
+  private List<String> intactSlotsIn(Path replica) throws IOException {
+    List<String> slots = new ArrayList<>();
+    for (Map.Entry<String, String> it : fragments.entrySet()) {
+      if (read(replica.resolve(it.getKey())).equals(it.getValue())) {
+        slots.add(it.getKey().substring(it.getKey().indexOf('.') + 1));
+      }
+    }
+    return slots.stream().filter(it -> slots.indexOf(it) != slots.lastIndexOf(it)).toList();
+  }
+
+  private Optional<String> faultOf(Path replica) throws IOException {
+    List<Path> files = list(replica).toList();
+    StringBuilder log = new StringBuilder(read(replica.resolve("data")));
+    Set<String> blobs = new HashSet<>();
+    for (Path file : Stream.concat(Stream.of(replica), files.stream()).toList()) {
+      if (nodes.isForeign(file)) {
+        return Optional.of("has a file of another user: " + file.getFileName());
+      } else if (Part.BLOB.matches(file)) {
+        blobs.add(read(file));
+      } else if (Part.SNAPSHOT.matches(file) && target == Target.TABLE) {
+        log.append(read(file));
+      }
+    }
+    for (Map.Entry<String, String> it : values.entrySet()) {
+      boolean isStored =
+          it.getValue().length() < LARGE
+              ? log.indexOf(it.getValue()) >= 0
+              : target == Target.CODED_CHUNK || blobs.contains(it.getValue());
+      if (!isStored || log.indexOf(it.getKey()) < 0) {
+        return Optional.of("lacks " + it.getKey());
+      }
+    }
+    return target
+        .parts()
+        .filter(part -> List.of(Part.HEADS, Part.INDEX, Part.SNAPSHOT).contains(part))
+        .filter(part -> files.stream().noneMatch(file -> part.matches(file) && isWhole(part, file)))
+        .map(part -> "has no whole " + part)
+        .findFirst();
+  }
+
+  /** Checks a derived file only for its length, since its bytes differ between the replicas. */
+  private boolean isWhole(Part part, Path file) {
+    long longest = find(part).stream().mapToLong(it -> it.toFile().length()).max().orElse(0);
+    return target == Target.TABLE || 3 * file.toFile().length() > 2 * longest;
+  }
+
+  /** Gets all values, and puts and gets a new one. */
+  void checkRequests(NodeClient client) throws IOException {
+    Map<String, String> expected = new LinkedHashMap<>(values);
+    expected.put("new", put(client, "new", 10));
+    for (Map.Entry<String, String> it : expected.entrySet()) {
+      String key = path() + "/" + it.getKey();
+      assertThat(client.ok("GET", key, "").body().equals(it.getValue())).as(key).isTrue();
+    }
+  }
+
+  private static Stream<Path> list(Path directory) {
+    return Stream.ofNullable(directory.toFile().listFiles())
+        .flatMap(Stream::of)
+        .map(File::toPath)
+        .sorted();
+  }
+
+  /** Returns a file's bytes as characters; none if it does not exist. */
+  private static String read(Path file) throws IOException {
+    try {
+      return Files.readString(file, ISO_8859_1);
+    } catch (NoSuchFileException e) {
+      return "";
+    }
+  }
+}
