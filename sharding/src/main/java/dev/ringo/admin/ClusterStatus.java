@@ -11,6 +11,7 @@ import akka.actor.typed.ActorSystem;
 import akka.dispatch.ExecutionContexts;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.HandOver;
+import dev.ringo.job.Jobs;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.Catalog;
@@ -45,7 +46,6 @@ import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaHost.ReplicaList;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replication.Coding;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
@@ -88,7 +88,7 @@ public final class ClusterStatus {
           2,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
-          task -> BackgroundTask.daemon("ringo-chunk-counts", task));
+          task -> Jobs.daemon("ringo-chunk-counts", task));
 
   private final ActorSystem<?> system;
   private final MetadataLog log;

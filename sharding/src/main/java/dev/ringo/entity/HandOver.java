@@ -8,13 +8,13 @@ import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.Members;
+import dev.ringo.job.Jobs;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.Announcements;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public final class HandOver {
   public synchronized void leave() {
     if (!announcements.isLeaving()) {
       announcements.leave();
-      BackgroundTask.start("ringo-leave", this::stopWhenHandedOver);
+      Jobs.daemon("ringo-leave", this::stopWhenHandedOver).start();
     }
   }
 
@@ -199,7 +199,7 @@ public final class HandOver {
     }
     return CompletableFuture.supplyAsync(
         willRejoin ? this::stepDown : this::handOver,
-        work -> BackgroundTask.start("ringo-hand-over", work));
+        work -> Jobs.daemon("ringo-hand-over", work).start());
   }
 
   /** Has the metadata log demote this store, and waits until it neither leads nor owns. */

@@ -6,6 +6,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.job.Jobs;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
@@ -80,7 +81,7 @@ public final class StartCheck {
       LocalReplicaInventory local) {
     StartCheck check = new StartCheck(view, rpc, catalog, local);
     PermanentActor.start(
-        system, Behaviors.<Compare>receiveMessage(check::reply), NAME, BackgroundTask.DISPATCHER);
+        system, Behaviors.<Compare>receiveMessage(check::reply), NAME, Jobs.DISPATCHER);
     BackgroundTask.repeat(system, NAME, INTERVAL, check::check);
   }
 

@@ -29,6 +29,13 @@ public record Advice(String works, String todo, String command, String page) {
           "./ringo ring",
           "operations/monitor");
 
+  static final Advice JOBS =
+      new Advice(
+          ALL,
+          "Remove the cause that this command shows. The job then continues by itself.",
+          "./ringo jobs",
+          "operations/jobs");
+
   static final Advice REPLACE_DISK =
       new Advice(
           ALL,

@@ -1,5 +1,6 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.job.JobStatus;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.ring.NodeName;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param badSince when each unhealthy state was first entered on any node
  * @param certificate the first to expire among the nodes that responded; empty without TLS
  * @param truncated the nodes that have more discrepancies than their reports can hold
+ * @param jobs the background jobs of the nodes that responded
  */
 public record ClusterHealth(
     int targetReplicas,
@@ -64,12 +66,16 @@ public record ClusterHealth(
     RebuildProgress rebuild,
     Optional<CertificateExpiry> certificate,
     MetadataHealth metadata,
-    List<NodeName> truncated) {
+    List<NodeName> truncated,
+    List<NodeJob> jobs) {
 
   /** The states, from good to bad. */
   public enum State {
     /** All acknowledged entries are fully replicated. Some replicas may be moving. */
     OK("ok"),
+
+    /** All data is fully replicated, but a background job keeps failing or has stalled. */
+    DEGRADED("degraded"),
     /** All data can be read and written, but replicas are missing or damaged. */
     UNDER_REPLICATED("under-replicated"),
     /** A node's certificate has expired, so clients and nodes cannot connect to it. */
@@ -108,6 +114,9 @@ public record ClusterHealth(
       return node + " (" + reason + ")";
     }
   }
+
+  /** A background job on a node. */
+  public record NodeJob(NodeName node, JobStatus job) {}
 
   /** An incomplete replica on a node. */
   public record Moving(NodeName node, CatchUpProgress replica) {}
@@ -164,7 +173,19 @@ public record ClusterHealth(
         members.stream()
             .filter(it -> it.health().filter(NodeHealth::isTruncated).isPresent())
             .map(MemberReport::node)
+            .toList(),
+        members.stream()
+            .flatMap(
+                member ->
+                    member.health().stream()
+                        .flatMap(it -> it.jobs().stream())
+                        .map(job -> new NodeJob(member.node(), job)))
             .toList());
+  }
+
+  /** Returns the jobs that keep failing or have stalled. */
+  public List<NodeJob> unhealthyJobs() {
+    return jobs.stream().filter(it -> !it.job().state().isHealthy()).toList();
   }
 
   /** Returns the names that {@code ringo forget} accepts. */
@@ -203,6 +224,11 @@ public record ClusterHealth(
   public Optional<Instant> since() {
     if (state() == State.CERTIFICATE_EXPIRED) {
       return certificate.map(CertificateExpiry::time);
+    } else if (state() == State.DEGRADED) {
+      return unhealthyJobs().stream()
+          .flatMap(it -> it.job().problems().stream())
+          .map(JobStatus.Problem::since)
+          .min(Comparator.naturalOrder());
     }
     State state = state();
     Optional<Instant> lastLoss =

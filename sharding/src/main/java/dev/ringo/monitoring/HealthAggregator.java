@@ -243,7 +243,8 @@ final class HealthAggregator {
         rebuild
             .sample(refreshedNanos)
             .with(CountProgress.sum(resizing.values().stream()), activity, source.delay()),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private Optional<DomainName> domainOf(ChunkId chunk) {

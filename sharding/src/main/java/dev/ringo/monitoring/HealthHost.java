@@ -228,7 +228,8 @@ public final class HealthHost {
     return now.with(
         badSince.update(now.badStates(totals.isUnderReplicated()), Instant.now()),
         certificates.map(
-            tls -> CertificateExpiry.of(view.self().orElseThrow(), tls, publicCertificate)));
+            tls -> CertificateExpiry.of(view.self().orElseThrow(), tls, publicCertificate)),
+        local.jobs().statuses());
   }
 
   private final class LocalSource implements HealthSource {

@@ -1,5 +1,6 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.job.JobStatus;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.store.StoreHealth;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,6 +27,7 @@ import java.util.Set;
  * @param badSince when this node entered each of its current unhealthy states
  * @param rebuild the replicas of the represented chunks that are still to be copied
  * @param certificate empty without TLS
+ * @param jobs none from release 0.2.0, which also ignores them
  */
 public record NodeHealth(
     List<Discrepancy> discrepancies,
@@ -38,11 +41,16 @@ public record NodeHealth(
     Map<State, Instant> badSince,
     IndexProgress index,
     RebuildProgress rebuild,
-    Optional<CertificateExpiry> certificate)
+    Optional<CertificateExpiry> certificate,
+    List<JobStatus> jobs)
     implements ControlMessage {
 
   public static final int MAX_MOVING = 20;
   static final int MAX_DISCREPANCIES = 1000;
+
+  public NodeHealth {
+    jobs = Objects.requireNonNullElse(jobs, List.of());
+  }
 
   /** Returns the unhealthy states that the replicas and the disk are in. */
   Set<State> badStates(boolean isUnderReplicated) {
@@ -60,7 +68,8 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth with(Map<State, Instant> times, Optional<CertificateExpiry> expiry) {
+  NodeHealth with(
+      Map<State, Instant> times, Optional<CertificateExpiry> expiry, List<JobStatus> statuses) {
     return new NodeHealth(
         discrepancies,
         catchingUp,
@@ -73,7 +82,8 @@ public record NodeHealth(
         times,
         index,
         rebuild,
-        expiry);
+        expiry,
+        statuses);
   }
 
   /** A replica that is catching up, with the number of entries it has and is missing. */

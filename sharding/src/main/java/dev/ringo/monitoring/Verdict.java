@@ -1,5 +1,6 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.job.JobStatus;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.ring.NodeName;
 import java.time.Duration;
@@ -20,6 +21,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   static Verdict on(ClusterHealth health) {
     Verdict verdict =
         worst(health)
+            .withJobs(health.unhealthyJobs())
             .withDelay(health)
             .withTruncated(health.truncated())
             .withSlow(health)
@@ -36,6 +38,29 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.state(),
         verdict.advice().orElseGet(() -> Advice.restart(health)),
         verdict.summary() + " Missing: " + names(health.missingNodes()));
+  }
+
+  private Verdict withJobs(List<ClusterHealth.NodeJob> unhealthy) {
+    if (unhealthy.isEmpty()) {
+      return this;
+    }
+    JobStatus job = unhealthy.get(0).job();
+    String note =
+        "The job %s %s on %s%s. %s."
+            .formatted(
+                job.name(),
+                job.state() == JobStatus.State.FAILING ? "keeps failing" : "has stalled",
+                unhealthy.get(0).node(),
+                unhealthy.size() > 1
+                    ? ", like " + count(unhealthy.size() - 1, "other job", "other jobs")
+                    : "",
+                job.problems().get(0));
+    boolean isBestAdvice =
+        advice.map(it -> it.equals(Advice.WAIT) || it.equals(Advice.UNBLOCK)).orElse(true);
+    return state == State.OK
+        ? new Verdict(State.DEGRADED, Advice.JOBS, note + " " + summary)
+        : new Verdict(
+            state, isBestAdvice ? Optional.of(Advice.JOBS) : advice, summary + " " + note);
   }
 
   private Verdict withDelay(ClusterHealth health) {
@@ -79,7 +104,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   private Verdict withRetired(List<Outage.RetiredStore> retired) {
-    boolean isServing = state == State.OK || state == State.UNDER_REPLICATED;
+    boolean isServing = state.compareTo(State.UNDER_REPLICATED) <= 0;
     return retired.isEmpty()
         ? this
         : new Verdict(

@@ -7,6 +7,7 @@ import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.InodeReserve;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
@@ -18,7 +19,6 @@ import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.index.NodeKeyIndex;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.memory.NodeMemory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
@@ -67,6 +67,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
 
   private final ErasedKeys erased;
   private final StoreHealth health;
+  private final Jobs jobs;
   private final ActorSystem<?> system;
   private final MetadataLog log;
   private final ClusterView view;
@@ -78,6 +79,8 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     this.view = view;
     erased = new ErasedKeys(system);
     erased.follow(log, view.self().isPresent());
+    jobs = new Jobs(system);
+    view.onChange(jobs::retryFailed);
     health = new StoreHealth(system, published::containsKey);
     throttle = ReplicationThrottle.from(system.settings().config());
     Set<String> roles = Cluster.get(system).selfMember().getRoles();
@@ -113,6 +116,10 @@ public final class LocalReplicaInventory implements PublishedReplicas {
 
   public ErasedKeys erased() {
     return erased;
+  }
+
+  public Jobs jobs() {
+    return jobs;
   }
 
   public StoreHealth health() {
@@ -169,7 +176,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     long reservedBytes = system.settings().config().getBytes("ringo.store.min-free-space");
     InodeReserve inodes = blobs.orElseThrow().files().inodes();
     inodes.fill();
-    BackgroundTask.repeat(system, "ringo-inodes", Duration.ofSeconds(1), inodes::refill);
+    jobs.repeat("inode-reserve", Duration.ofSeconds(1), inodes::refill);
     return new StorageLimit(
         maxBytes,
         true,

@@ -1,13 +1,13 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.blob.LocalBlobs;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
@@ -73,7 +73,7 @@ public record NodeResources(
         .deleteDerivedFiles(system, id)
         .thenRunAsync(
             () -> eraseEntries(system, info.get(), id),
-            system.dispatchers().lookup(BackgroundTask.DISPATCHER));
+            system.dispatchers().lookup(Jobs.DISPATCHER));
   }
 
   /** Replaces a missing file. Its heads and blobs may have missed erasures, so these become due. */
@@ -89,7 +89,7 @@ public record NodeResources(
             throw new UncheckedIOException(e);
           }
         },
-        system.dispatchers().lookup(BackgroundTask.DISPATCHER));
+        system.dispatchers().lookup(Jobs.DISPATCHER));
   }
 
   private void eraseEntries(ActorSystem<?> system, ChunkInfo info, String id) {
@@ -115,6 +115,6 @@ public record NodeResources(
   private CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
     return CompletableFuture.runAsync(
         () -> blobs.filter(local -> !isTable).ifPresent(local -> local.files().erase(chunk)),
-        system.dispatchers().lookup(BackgroundTask.DISPATCHER));
+        system.dispatchers().lookup(Jobs.DISPATCHER));
   }
 }

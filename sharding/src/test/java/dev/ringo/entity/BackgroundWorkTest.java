@@ -10,12 +10,12 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.MemberServices;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.Services;
+import dev.ringo.job.Jobs;
 import dev.ringo.maintenance.retention.Dependents;
 import dev.ringo.maintenance.retention.Expiry;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -62,7 +62,7 @@ final class BackgroundWorkTest {
       io.enable("jdk.FileRead").withoutThreshold().withStackTrace();
       io.enable("jdk.FileForce").withoutThreshold().withStackTrace();
       try {
-        cluster.system(0).dispatchers().lookup(BackgroundTask.DISPATCHER).execute(release::join);
+        cluster.system(0).dispatchers().lookup(Jobs.DISPATCHER).execute(release::join);
         cluster.join(NodeDirectory.create(root, NodeId.random()));
         // It waits for the copy of the open chunk.
         put(cluster, name, 300_000);

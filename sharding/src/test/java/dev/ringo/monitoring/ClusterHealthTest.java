@@ -54,7 +54,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         RebuildProgress.NONE,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static NodeHealth catchingUp(int replicas, long behind) {
@@ -75,7 +76,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         RebuildProgress.NONE,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static MemberReport member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -196,7 +198,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         new RebuildProgress(1, 1, 0, List.of(), activity, Duration.ofMillis(delayMillis)),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   @Test
@@ -295,7 +298,8 @@ final class ClusterHealthTest {
             Map.of(),
             IndexProgress.NONE,
             RebuildProgress.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     ClusterHealth health =
         health(
             chunks(0, 0, 0, 0),
@@ -319,7 +323,8 @@ final class ClusterHealthTest {
             Map.of(),
             IndexProgress.NONE,
             RebuildProgress.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     says(
         health(moves, IDLE),
         State.OK,
@@ -348,8 +353,8 @@ final class ClusterHealthTest {
     return health(
         chunks(1, 0, 1, 0),
         List.of(
-            member(0, true, Optional.of(IDLE.with(one, Optional.empty()))),
-            member(1, true, Optional.of(IDLE.with(other, Optional.empty())))),
+            member(0, true, Optional.of(IDLE.with(one, Optional.empty(), List.of()))),
+            member(1, true, Optional.of(IDLE.with(other, Optional.empty(), List.of())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 

@@ -109,7 +109,8 @@ final class StatusTest {
             Map.of(),
             new IndexProgress(7, 2, 900, 4096),
             new RebuildProgress(3, 1000, 40),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(

@@ -58,6 +58,7 @@ final class RemovalSafetyTest {
         RebuildProgress.NONE,
         Optional.empty(),
         MetadataHealth.UNKNOWN,
+        List.of(),
         List.of());
   }
 

@@ -7,11 +7,11 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.NodeDisks;
+import dev.ringo.job.Jobs;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.DiskProbe;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ final class DiskRecovery {
     watch =
         CompletableFuture.supplyAsync(
             () -> downWhenDiskWorks(system, view),
-            task -> BackgroundTask.start("ringo-disk-recovery", task));
+            task -> Jobs.daemon("ringo-disk-recovery", task).start());
   }
 
   private boolean downWhenDiskWorks(ActorSystem<?> system, ClusterView view) {

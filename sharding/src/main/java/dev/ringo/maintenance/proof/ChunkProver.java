@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.job.Jobs;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.host.MetadataLog;
@@ -15,7 +16,6 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.proof.ProvenEntry;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ReplicaId;
@@ -140,7 +140,7 @@ final class ChunkProver {
                             new ChunkProver(system, log, catalog, local, context)::onProve)))
             .onFailure(SupervisorStrategy.restart()),
         NAME,
-        BackgroundTask.DISPATCHER);
+        Jobs.DISPATCHER);
   }
 
   private Behavior<Prove> onProve(Prove request) {

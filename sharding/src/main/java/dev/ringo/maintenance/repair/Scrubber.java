@@ -13,6 +13,7 @@ import dev.ringo.format.Placeholder;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.InfoFile;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
@@ -263,10 +264,7 @@ public final class Scrubber {
     Scrubber scrubber = new Scrubber(system, view, rpc, catalog, local, rewriter, settings, host);
     local.subscribe(scrubber.changed::add);
     PermanentActor.start(
-        system,
-        Behaviors.<Command>receiveMessage(scrubber::handle),
-        NAME,
-        BackgroundTask.DISPATCHER);
+        system, Behaviors.<Command>receiveMessage(scrubber::handle), NAME, Jobs.DISPATCHER);
     BackgroundTask.repeat(system, NAME, POLL_INTERVAL, scrubber::scrubNext);
   }
 

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Which nodes are present, from Akka Cluster and the metadata log. Thread-safe. */
 public final class ClusterView {
@@ -161,6 +162,18 @@ public final class ClusterView {
   /** Calls a listener, which must not block, after each refresh. */
   void subscribe(Runnable subscriber) {
     subscribers.add(subscriber);
+  }
+
+  /** Calls a listener, which must not block, whenever the {@link #membership} has changed. */
+  public void onChange(Runnable listener) {
+    AtomicReference<Membership> last = new AtomicReference<>(membership);
+    subscribe(
+        () -> {
+          Membership current = membership;
+          if (!current.equals(last.getAndSet(current))) {
+            listener.run();
+          }
+        });
   }
 
   /** Returns the address of a reachable node that runs without its store. */

@@ -16,7 +16,7 @@ import dev.ringo.format.coding.Fragment;
 import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
-import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.job.Jobs;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataMessage;
@@ -268,7 +268,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         context.spawn(
             BlobHost.<Check>resuming(Behaviors.receiveMessage(check -> check(files, check, host))),
             "checker",
-            BackgroundTask.DISPATCHER);
+            Jobs.DISPATCHER);
     context.getSelf().tell(Tick.INSTANCE);
   }
 
@@ -561,7 +561,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .pipeToSelf(
             CompletableFuture.runAsync(
                 () -> cleaner.clean(files, Instant.now()),
-                getContext().getSystem().dispatchers().lookup(BackgroundTask.DISPATCHER)),
+                getContext().getSystem().dispatchers().lookup(Jobs.DISPATCHER)),
             (done, failure) -> CleanupFinished.INSTANCE);
     return this;
   }

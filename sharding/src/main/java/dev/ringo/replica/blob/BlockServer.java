@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.coding.Slot;
+import dev.ringo.job.Jobs;
 import dev.ringo.replica.blob.BlobHost.BlockPushed;
 import dev.ringo.replica.blob.BlobHost.BlockRead;
 import dev.ringo.replica.blob.BlobHost.Command;
@@ -18,7 +19,6 @@ import dev.ringo.replica.blob.BlobHost.DiscardUpload;
 import dev.ringo.replica.blob.BlobHost.ExpireUploads;
 import dev.ringo.replica.blob.BlobHost.PushBlock;
 import dev.ringo.replica.blob.BlobHost.ReadBlock;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class BlockServer extends AbstractBehavior<Command> {
     readers = context.spawn(Routers.pool(READERS, reader).withRouteeProps(DISK), "readers");
     backgroundReaders =
         context.spawn(
-            Routers.pool(BACKGROUND_READERS, reader).withRouteeProps(BackgroundTask.DISPATCHER),
+            Routers.pool(BACKGROUND_READERS, reader).withRouteeProps(Jobs.DISPATCHER),
             "background");
   }
 

@@ -7,12 +7,12 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.host.ReplicaHost.Step;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
@@ -344,7 +344,7 @@ final class LocalReplicas {
         .find(chunk)
         .filter(it -> node.metadata().hasSuccessor(it.info()))
         .isPresent()) {
-      return BackgroundTask.DISPATCHER;
+      return Jobs.DISPATCHER;
     }
     return isTable(chunk) ? TABLE_DISPATCHER : Props.empty();
   }

@@ -1,10 +1,10 @@
 package dev.ringo.replica.index;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
@@ -72,7 +72,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
             replicas.changed(chunk);
           }
         };
-    Executor background = system.dispatchers().lookup(BackgroundTask.DISPATCHER);
+    Executor background = system.dispatchers().lookup(Jobs.DISPATCHER);
     states.subscribe(check, () -> background.execute(() -> replicas.keySet().forEach(check)));
     // Callbacks run in reverse order, so this one precedes the release of the directory's lock.
     system.classicSystem().registerOnTermination(this::stop);
@@ -82,7 +82,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
   public ReplicaListener start(IndexedNode node, IndexStorage storage, Duration scrubPeriod) {
     KeyIndexWriter started = new KeyIndexWriter(node, storage, scrubPeriod, wakeups::release);
     writer = Optional.of(started);
-    BackgroundTask.start(THREAD, () -> run(started));
+    Jobs.daemon(THREAD, () -> run(started)).start();
     return started;
   }
 
@@ -183,7 +183,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
       DomainName domain, Predicate<byte[]> matches) {
     return ask(index -> index.storedKeys(domain))
         .thenApplyAsync(
-            keys -> filter(keys, matches), walk -> BackgroundTask.start(THREAD + "-search", walk))
+            keys -> filter(keys, matches), walk -> Jobs.daemon(THREAD + "-search", walk).start())
         .thenCompose(
             found ->
                 ask(

@@ -11,10 +11,10 @@ import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Hole;
+import dev.ringo.job.Jobs;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
@@ -321,8 +321,7 @@ public final class ReplicaReader {
                       "workers");
           ActorRef<Command> background =
               context.spawn(
-                  Routers.pool(BACKGROUND_WORKERS, worker)
-                      .withRouteeProps(BackgroundTask.DISPATCHER),
+                  Routers.pool(BACKGROUND_WORKERS, worker).withRouteeProps(Jobs.DISPATCHER),
                   "background");
           BehaviorBuilder<Command> own =
               Behaviors.receive(Command.class)

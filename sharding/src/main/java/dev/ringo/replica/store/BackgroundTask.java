@@ -2,7 +2,7 @@ package dev.ringo.replica.store;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
+import dev.ringo.job.Jobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -15,10 +15,6 @@ import org.slf4j.LoggerFactory;
 
 /** Runs blocking background tasks on dedicated threads. */
 public final class BackgroundTask {
-
-  /** The threads for actors and tasks that no put or get waits for. They may block on the disk. */
-  public static final DispatcherSelector DISPATCHER =
-      DispatcherSelector.fromConfig("ringo.maintenance.dispatcher");
 
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
 
@@ -57,26 +53,27 @@ public final class BackgroundTask {
       Supplier<Duration> task) {
     // A sleeping thread would keep the terminated system on the heap.
     system.getWhenTerminated().thenRun(wakeUps::release);
-    start(
-        name,
-        () -> {
-          pause(delay, wakeUps);
-          while (!system.whenTerminated().isCompleted()) {
-            Duration next;
-            try {
-              next = task.get();
-            } catch (RuntimeException e) {
-              next = delay;
-              // Requests are expected to fail during shutdown.
-              if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-                LOG.warn("{} failed and will be retried", name, e);
-              } else {
-                LOG.debug("{} failed during shutdown", name, e);
+    Jobs.daemon(
+            name,
+            () -> {
+              pause(delay, wakeUps);
+              while (!system.whenTerminated().isCompleted()) {
+                Duration next;
+                try {
+                  next = task.get();
+                } catch (RuntimeException e) {
+                  next = delay;
+                  // Requests are expected to fail during shutdown.
+                  if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
+                    LOG.warn("{} failed and will be retried", name, e);
+                  } else {
+                    LOG.debug("{} failed during shutdown", name, e);
+                  }
+                }
+                pause(next, wakeUps);
               }
-            }
-            pause(next, wakeUps);
-          }
-        });
+            })
+        .start();
   }
 
   private static void pause(Duration delay, Semaphore wakeUps) {
@@ -95,17 +92,5 @@ public final class BackgroundTask {
     if (!events.isEmpty()) {
       List.copyOf(events).stream().filter(events::remove).forEach(handler);
     }
-  }
-
-  /** Runs a task once, in a daemon thread. */
-  public static void start(String name, Runnable task) {
-    daemon(name, task).start();
-  }
-
-  /** Returns a daemon thread that is not started yet. */
-  public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.replica.store;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
@@ -128,7 +129,7 @@ public record NodeStore(NodeId node, long id, Optional<NodeMemory> memory) {
             throw new UncheckedIOException(e);
           }
         },
-        system.dispatchers().lookup(BackgroundTask.DISPATCHER));
+        system.dispatchers().lookup(Jobs.DISPATCHER));
   }
 
   /** Returns the store of a replica's entries, which the replica has to close. */

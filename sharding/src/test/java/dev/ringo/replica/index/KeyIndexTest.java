@@ -9,9 +9,9 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Placeholder;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.ReplicaListener;
 import dev.ringo.replication.Batch;
@@ -389,7 +389,7 @@ class KeyIndexTest {
           } while (!isDone.get());
         };
     CompletableFuture<Void> reader =
-        CompletableFuture.runAsync(read, task -> BackgroundTask.start("reader", task));
+        CompletableFuture.runAsync(read, task -> Jobs.daemon("reader", task).start());
     try {
       for (int chunk = 0; chunk < 60; chunk++) {
         publish(chunk, chunk + 1L, entry("a", "value"));

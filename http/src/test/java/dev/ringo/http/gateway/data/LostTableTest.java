@@ -43,7 +43,8 @@ final class LostTableTest {
             Map.of(),
             IndexProgress.NONE,
             RebuildProgress.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),

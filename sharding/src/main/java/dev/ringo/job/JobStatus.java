@@ -1,0 +1,49 @@
+package dev.ringo.job;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A job on one node, since the node's start.
+ *
+ * @param backlog the work that is left, usually in items
+ * @param failed the number of items whose last attempt failed or was blocked
+ * @param lastSuccess when a step last ended without a failure
+ * @param lastError the latest failure, even if its item has succeeded since
+ * @param problems the oldest few items that are failing or stalled
+ */
+public record JobStatus(
+    String name,
+    State state,
+    long backlog,
+    long failed,
+    Optional<Instant> lastSuccess,
+    Optional<Problem> lastError,
+    List<Problem> problems) {
+
+  /** The states, from good to bad. */
+  public enum State {
+    IDLE,
+    WORKING,
+    /** Items have failed or are blocked, but not for long. */
+    RETRYING,
+    /** An item has been blocked, or a step has made no progress, for a long time. */
+    STALLED,
+    /** An item keeps failing. */
+    FAILING;
+
+    /** The one rule by which jobs affect health. */
+    public boolean isHealthy() {
+      return compareTo(STALLED) < 0;
+    }
+  }
+
+  /** Why an item has not succeeded, and since when. */
+  public record Problem(String item, String cause, Instant since) {
+    @Override
+    public String toString() {
+      return item + ": " + cause;
+    }
+  }
+}
