@@ -36,6 +36,13 @@ public record Advice(String works, String todo, String command, String page) {
           "./ringo ring",
           "operations/monitor");
 
+  static final Advice JOBS =
+      new Advice(
+          ALL,
+          "Remove the cause that this command shows. The job then continues by itself.",
+          "./ringo jobs",
+          "operations/jobs");
+
   static final Advice REPLACE_DISK =
       new Advice(
           "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",

@@ -55,7 +55,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         RebuildProgress.NONE,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static NodeHealth catchingUp(int replicas, long behind) {
@@ -76,7 +77,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         RebuildProgress.NONE,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static MemberReport member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -198,7 +200,8 @@ final class ClusterHealthTest {
         Map.of(),
         IndexProgress.NONE,
         new RebuildProgress(1, 1, 0, List.of(), activity, Duration.ofMillis(delayMillis)),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   @Test
@@ -298,7 +301,8 @@ final class ClusterHealthTest {
             Map.of(),
             IndexProgress.NONE,
             RebuildProgress.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     ClusterHealth health =
         health(
             chunks(0, 0, 0, 0),
@@ -322,7 +326,8 @@ final class ClusterHealthTest {
             Map.of(),
             IndexProgress.NONE,
             RebuildProgress.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     says(
         health(moves, IDLE),
         State.OK,
@@ -351,8 +356,8 @@ final class ClusterHealthTest {
     return health(
         chunks(1, 0, 1, 0),
         List.of(
-            member(0, true, Optional.of(IDLE.with(one, Optional.empty()))),
-            member(1, true, Optional.of(IDLE.with(other, Optional.empty())))),
+            member(0, true, Optional.of(IDLE.with(one, Optional.empty(), List.of()))),
+            member(1, true, Optional.of(IDLE.with(other, Optional.empty(), List.of())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 
