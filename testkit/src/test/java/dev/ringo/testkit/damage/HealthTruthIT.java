@@ -190,11 +190,11 @@ final class HealthTruthIT {
       List<List<Row>> rows = prepare(rounds);
       for (int i = 0; i < rounds.size(); i++) {
         awaitOk();
-        new Trial(rounds.get(i), rows.get(i)).run();
+        new Trial(i + 1, rounds.get(i), rows.get(i)).run();
       }
     } finally {
-      System.out.println("| harm | health said | advice followed | seconds |");
-      System.out.println("| --- | --- | --- | --- |");
+      System.out.println("| round | harm | health said | advice followed | seconds |");
+      System.out.println("| --- | --- | --- | --- | --- |");
       table.forEach(System.out::println);
       failures.forEach(System.out::println);
     }
@@ -282,6 +282,7 @@ final class HealthTruthIT {
 
   /** One round, from the harm until the cluster is healthy. */
   private final class Trial {
+    private final int number;
     private final Round round;
     private final List<Row> rows;
     private final int filled = 1 + random.nextInt(NODES - 1);
@@ -293,7 +294,8 @@ final class HealthTruthIT {
     /** The files whose owner was changed, with their inodes. */
     private final Map<Path, Object> foreign = new HashMap<>();
 
-    Trial(Round round, List<Row> rows) {
+    Trial(int number, Round round, List<Row> rows) {
+      this.number = number;
       this.round = round;
       this.rows = rows;
     }
@@ -415,20 +417,15 @@ final class HealthTruthIT {
     }
 
     private void report() {
-      String suffix = round.isScrubbed ? "" : ", without a scrub";
-      String harms =
-          String.join(
-              "; ",
-              Stream.concat(round.disk.stream(), round.harms.stream())
-                  .map(Object::toString)
-                  .toList());
-      table.add(
-          "| %s | %s | %s | %d |"
+      String outcome =
+          "%s | %s | %s | %d |"
               .formatted(
-                  harms + suffix,
+                  round.isScrubbed ? "" : ", without a scrub",
                   String.join(", ", states),
                   actions.isEmpty() ? "none" : String.join(", ", actions),
-                  Duration.between(start, Instant.now()).toSeconds()));
+                  Duration.between(start, Instant.now()).toSeconds());
+      Stream.concat(round.disk.stream(), round.harms.stream())
+          .forEach(harm -> table.add("| " + number + " | " + harm + outcome));
     }
   }
 }

@@ -44,6 +44,7 @@ final class DirectoriesIT {
   private final DomainHistory history = new DomainHistory();
 
   @Test
+  @Tag("nightly")
   void aWipedDirectoryIsRebuiltWithoutDataLoss() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "emptied"))) {
