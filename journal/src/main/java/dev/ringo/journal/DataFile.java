@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -140,6 +141,62 @@ final class DataFile {
   private boolean isBelowMark(long offset) {
     HighWaterMark found = new HighWaterMark(id, offset);
     return marks.of(directoryName()).filter(mark -> mark.isAfter(found)).isPresent();
+  }
+
+  /**
+   * Returns how the file on the disk falls short of what was written to it; empty if it does not.
+   */
+  synchronized Optional<String> findLoss() throws IOException {
+    Optional<HighWaterMark> written =
+        exists() ? Optional.of(new HighWaterMark(id, end)) : marks.of(directoryName());
+    if (written.isEmpty()) {
+      return Optional.empty();
+    }
+    try (FileChannel file = FileChannel.open(path())) {
+      // A first frame that cannot be read is damage, which a scrub finds.
+      long found = EventReader.idOf(file, HeadsFile.zerosFor(file));
+      boolean isBehind =
+          written
+              .get()
+              .isAfter(
+                  new HighWaterMark(
+                      found == 0 ? written.get().id() : found,
+                      Math.max(HEADER_BYTES, file.size())));
+      return isBehind ? Optional.of(path() + " is shorter or older than it was") : Optional.empty();
+    } catch (NoSuchFileException e) {
+      return Optional.of(path() + " is missing");
+    }
+  }
+
+  /**
+   * Fills the lost part of the file with zeros, so that it is merely damaged. Events can then
+   * follow, and a snapshot can replace it.
+   */
+  void refill() throws IOException {
+    close();
+    synchronized (this) {
+      if (exists() && findLoss().isPresent()) {
+        Disk.ensureDirectory(directory);
+        InfoFile.write(directory, Map.of("persistenceId", persistenceId));
+        try (FileChannel file =
+            Disk.open(
+                path(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+          if (EventReader.idOf(file) != id) {
+            file.truncate(0);
+            Disk.writeAll(file, 0, ByteBuffer.wrap(EventReader.firstFrame(id)));
+          }
+          if (file.size() < end) {
+            Disk.writeAll(file, end - 1, ByteBuffer.allocate(1));
+          }
+          file.force(true);
+        }
+        Disk.forceDirectory(directory);
+        Disk.forceDirectory(directory.toAbsolutePath().getParent());
+      }
+    }
   }
 
   /** Reads the file at the first call, to find its end and its highest sequence number. */

@@ -13,7 +13,11 @@ import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessMode;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -257,6 +261,58 @@ public final class FileJournal extends AsyncWriteJournal {
       Erasure.zeroDamage(data, suspects, filter);
     }
     Erasure.deleteUnnamedBlobs(data);
+  }
+
+  /**
+   * Says which of a persistent actor's files was removed or truncated from outside; empty if none
+   * was. Reads no events. Blocks.
+   *
+   * @param isRecovered whether the actor has had all its events. Otherwise a loss that its recovery
+   *     has found does not count
+   * @throws java.nio.file.AccessDeniedException if this process may not read and write all its
+   *     files
+   */
+  public static Optional<String> findLoss(
+      ClassicActorSystemProvider system, String persistenceId, boolean isRecovered)
+      throws IOException {
+    JournalFiles files = JournalFiles.get(system);
+    Path directory = files.directoryOf(persistenceId);
+    checkAccess(directory);
+    DataFile data = files.of(persistenceId);
+    Optional<String> loss = data.findLoss();
+    if (loss.isPresent() || !isRecovered) {
+      return loss;
+    } else if (data.isRolledBack()) {
+      return Optional.of(data.path() + " is shorter or older than it was");
+    }
+    long deletedTo = data.deletedTo();
+    return deletedTo > 0
+            && FileSnapshots.stored(directory).stream()
+                .noneMatch(it -> it.sequenceNumber() >= deletedTo)
+        ? Optional.of("the snapshot in " + directory + " is missing")
+        : Optional.empty();
+  }
+
+  private static void checkAccess(Path path) throws IOException {
+    try {
+      path.getFileSystem().provider().checkAccess(path, AccessMode.READ, AccessMode.WRITE);
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+          for (Path child : children) {
+            checkAccess(child);
+          }
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // Files come and go, and the caller checks those that it needs.
+    }
+  }
+
+  /** Makes the data file of a running actor writable again after a {@linkplain #findLoss loss}. */
+  public static CompletionStage<Void> refill(
+      ClassicActorSystemProvider system, String persistenceId) {
+    JournalFiles files = JournalFiles.get(system);
+    return files.committer().run(() -> files.of(persistenceId).refill());
   }
 
   /** Whether recovery has found a persistent actor's file shorter or older than it was. */

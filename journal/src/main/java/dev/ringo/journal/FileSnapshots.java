@@ -190,7 +190,11 @@ public final class FileSnapshots extends SnapshotStore {
       return FileCheck.Part.beyond(0);
     }
     try (FileChannel file = FileChannel.open(all.get(0).file(), StandardOpenOption.READ)) {
-      return FileCheck.part(file, 0, 0, file.size(), file.size(), false);
+      FileCheck.Part part = FileCheck.part(file, 0, 0, file.size(), file.size(), false);
+      List<FileCheck.Span> missingEnd = List.of(new FileCheck.Span(file.size(), file.size() + 1));
+      return !part.damaged().isEmpty() || SnapshotFile.isComplete(all.get(0).file(), file)
+          ? part
+          : new FileCheck.Part(part.next(), true, missingEnd, List.of(), Optional.empty());
     } catch (NoSuchFileException e) {
       // A newer snapshot has replaced it.
       return FileCheck.Part.beyond(0);

@@ -108,6 +108,20 @@ final class SnapshotFile {
     }
   }
 
+  /** Whether a file with intact frames has all of them. It may have been cut between two. */
+  static boolean isComplete(Path file, FileChannel channel) throws IOException {
+    FrameReader frames = new FrameReader(channel, 0, channel.size());
+    try {
+      boolean hasParts = (new FieldReader(next(file, frames)).int32() & IN_PARTS) != 0;
+      while (hasParts) {
+        hasParts = next(file, frames).length > 0;
+      }
+      return true;
+    } catch (LostEventsException e) {
+      return false;
+    }
+  }
+
   private static byte[] next(Path file, FrameReader frames) throws IOException {
     if (!frames.next() || frames.skippedDamage() || !frames.frame().has(Frame.SNAPSHOT)) {
       throw damaged(file);

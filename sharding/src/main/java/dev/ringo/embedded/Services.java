@@ -28,7 +28,7 @@ import dev.ringo.maintenance.coding.CodingScheduler;
 import dev.ringo.maintenance.coding.Converter;
 import dev.ringo.maintenance.compaction.Approvals;
 import dev.ringo.maintenance.compaction.Compactor;
-import dev.ringo.maintenance.compaction.DamageRewriter;
+import dev.ringo.maintenance.compaction.DeadValues;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.maintenance.proof.ClosedRoots;
@@ -306,8 +306,7 @@ public final class Services implements Extension {
   private void startMaintenance(ActorRef<ReplicaHost.Command> host, ClusterStatus status) {
     ReplicaActors actors = new ReplicaActors(system, local, host);
     Approvals approvals = new Approvals(view, rpc, clock, catalog);
-    RepairService.start(
-        system, view, rpc, catalog, local, host, new DamageRewriter(actors, approvals, scans));
+    RepairService.start(view, rpc, catalog, actors, new DeadValues(approvals, scans));
     PermanentActor.start(system, ReplicaBounds.create(local), ReplicaBounds.NAME, Props.empty());
     StartCheck.start(system, view, rpc, catalog, local);
     Eraser.start(log, view, catalog, actors);

@@ -153,6 +153,10 @@ public final class JobQueue<K> {
     }
     K item = inProgress.orElseThrow();
     inProgress = Optional.empty();
+    if (step instanceof Step.Unfinished unfinished) {
+      addAfter(item, unfinished.delay());
+      return;
+    }
     failures.remove(item);
     lastSuccess = Optional.of(Instant.now());
     if (step instanceof Step.After after) {
@@ -183,7 +187,8 @@ public final class JobQueue<K> {
             Math.min(ceiling, Math.max(MIN_BACKOFF, 2 * before.backoff())));
     failures.put(item, failure);
     schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
-    lastError = Optional.of(new Problem(job.describe(item), cause, Instant.now()));
+    lastError =
+        Optional.of(new Problem(job.describe(item), cause, Instant.now(), Optional.empty()));
     return failure;
   }
 
@@ -195,7 +200,7 @@ public final class JobQueue<K> {
     State worst = failures.isEmpty() ? State.IDLE : State.RETRYING;
     if (inProgress.isPresent() && now - advanced >= settings.stalledAfter().toNanos()) {
       worst = State.STALLED;
-      problems.add(problem(job.describe(inProgress.get()), "no progress", advanced));
+      problems.add(problem(job.describe(inProgress.get()), "no progress", advanced, settings));
     }
     for (Map.Entry<K, Failure> failed : failures.entrySet()) {
       K item = failed.getKey();
@@ -203,7 +208,9 @@ public final class JobQueue<K> {
       State state = stateOf(failed.getValue(), settings);
       worst = Collections.max(List.of(worst, state));
       if (!state.isHealthy() && problems.size() < MAX_REPORTED) {
-        problems.add(problem(job.describe(item), failed.getValue().cause, failed.getValue().first));
+        problems.add(
+            problem(
+                job.describe(item), failed.getValue().cause, failed.getValue().first, settings));
       }
     }
     long backlog = job.backlog(queued);
@@ -214,14 +221,25 @@ public final class JobQueue<K> {
   /** Judges only by attempts that were made, so a failure that the next one cures has no effect. */
   private static State stateOf(Failure failure, JobSettings settings) {
     long nanos = failure.last() - failure.first();
-    if (failure.attempts() >= PERSISTENT_ATTEMPTS && nanos >= settings.failingAfter().toNanos()) {
+    if (isDenied(failure.cause())
+        || (failure.attempts() >= PERSISTENT_ATTEMPTS
+            && nanos >= settings.failingAfter().toNanos())) {
       return State.FAILING;
     }
     return nanos >= settings.stalledAfter().toNanos() ? State.STALLED : State.RETRYING;
   }
 
-  private Problem problem(String item, String cause, long since) {
-    return new Problem(item, cause, Instant.now().minusNanos(now() - since));
+  /** No retry cures missing permissions. */
+  private static boolean isDenied(String cause) {
+    return cause.contains("Permission denied") || cause.contains("AccessDeniedException");
+  }
+
+  private Problem problem(String item, String cause, long since, JobSettings settings) {
+    return new Problem(
+        item,
+        cause,
+        Instant.now().minusNanos(now() - since),
+        Optional.of(settings.grantAccess()).filter(any -> isDenied(cause)));
   }
 
   /** Returns the nanoseconds since the queue's creation. */

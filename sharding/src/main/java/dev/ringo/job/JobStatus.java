@@ -39,8 +39,12 @@ public record JobStatus(
     }
   }
 
-  /** Why an item has not succeeded, and since when. */
-  public record Problem(String item, String cause, Instant since) {
+  /**
+   * Why an item has not succeeded, and since when.
+   *
+   * @param remedy a shell command for the node's machine that removes the cause, if one is known
+   */
+  public record Problem(String item, String cause, Instant since, Optional<String> remedy) {
     @Override
     public String toString() {
       return item + ": " + cause;

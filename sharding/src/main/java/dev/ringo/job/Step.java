@@ -10,6 +10,16 @@ public sealed interface Step {
   /** The item has more work, which continues after the other due items. */
   Step MORE = new After(Duration.ZERO);
 
+  /** Like {@link #unfinished}, without a delay. */
+  Step UNFINISHED = new Unfinished(Duration.ZERO);
+
+  /**
+   * The attempt continues after a delay. Its outcome is still open, so an earlier failure stays.
+   */
+  static Step unfinished(Duration delay) {
+    return new Unfinished(delay);
+  }
+
   /** The item is next due after a delay, and is no backlog until then. */
   static Step after(Duration delay) {
     return new After(delay);
@@ -26,6 +36,8 @@ public sealed interface Step {
   record Done() implements Step {}
 
   record After(Duration delay) implements Step {}
+
+  record Unfinished(Duration delay) implements Step {}
 
   record Blocked(String reason) implements Step {}
 }

@@ -2,6 +2,7 @@ package dev.ringo.monitoring;
 
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.ring.NodeName;
 import java.util.List;
 
 /**
@@ -78,6 +79,16 @@ public record Advice(String works, String todo, String command, String page) {
               + " it.",
           "./ringo ring",
           "operations/damaged-data");
+
+  static Advice grantAccess(NodeName node, String command) {
+    return new Advice(
+        "Requests that need one of these files fail, unless another node has a replica.",
+        "The node "
+            + node
+            + " lacks permission for some of its files, which may be intact. Run this as root on its machine.",
+        command,
+        "operations/jobs");
+  }
 
   static Advice moreNodes(ClusterHealth health) {
     return new Advice(

@@ -18,7 +18,7 @@ public record Discrepancy(ChunkId chunk, Kind kind) {
      * unclean election can choose it.
      */
     TRUNCATED,
-    /** It is not loaded yet, or may have been rolled back. */
+    /** It is not loaded yet, has failed its last check, or may have been rolled back. */
     UNVERIFIED
   }
 }

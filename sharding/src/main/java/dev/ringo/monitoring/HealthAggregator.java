@@ -150,7 +150,7 @@ final class HealthAggregator {
       return Optional.of(Discrepancy.Kind.CLOSED).filter(any -> hasCommitted && replica.isClosed());
     }
     return hasCommitted
-        ? Optional.of(Discrepancy.Kind.UNVERIFIED).filter(any -> source.mayBeRolledBack(replica))
+        ? Optional.of(Discrepancy.Kind.UNVERIFIED).filter(any -> source.isUnverified(replica))
         : Optional.of(Discrepancy.Kind.TRUNCATED);
   }
 

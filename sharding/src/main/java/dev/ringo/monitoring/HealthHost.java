@@ -260,8 +260,8 @@ public final class HealthHost {
     }
 
     @Override
-    public boolean mayBeRolledBack(PublishedReplica replica) {
-      return local.peerLogs().mayBeAheadOf(replica);
+    public boolean isUnverified(PublishedReplica replica) {
+      return store.isUnverified(replica.info().id()) || local.peerLogs().mayBeAheadOf(replica);
     }
 
     @Override

@@ -31,8 +31,8 @@ interface HealthSource {
     return 0;
   }
 
-  /** Whether a replica may lack entries that it had before this node's start. */
-  boolean mayBeRolledBack(PublishedReplica replica);
+  /** Whether a replica has failed its last check, or may have been rolled back before the start. */
+  boolean isUnverified(PublishedReplica replica);
 
   /** Whether a replica may exist although it was not read yet, perhaps as the disk fails. */
   boolean mayBeUnread(ChunkId chunk);

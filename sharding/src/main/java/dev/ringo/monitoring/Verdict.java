@@ -4,6 +4,7 @@ import dev.ringo.job.JobStatus;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.ring.NodeName;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,6 +56,18 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
                     ? ", like " + count(unhealthy.size() - 1, "other job", "other jobs")
                     : "",
                 job.problems().get(0));
+    Optional<Advice> remedy =
+        unhealthy.stream()
+            .flatMap(
+                it ->
+                    it.job().problems().stream()
+                        .flatMap(problem -> problem.remedy().stream())
+                        .map(command -> Advice.grantAccess(it.node(), command)))
+            .findFirst();
+    if (remedy.isPresent()) {
+      return new Verdict(
+          Collections.max(List.of(state, State.DEGRADED)), remedy, note + " " + summary);
+    }
     boolean isBestAdvice =
         advice.map(it -> it.equals(Advice.WAIT) || it.equals(Advice.UNBLOCK)).orElse(true);
     return state == State.OK

@@ -59,6 +59,9 @@ public final class MissingBlobs {
    */
   private final Set<String> unfound = new HashSet<>();
 
+  /** Whether entries without their blobs were accepted since {@link #onAppended}. */
+  private boolean hasAcceptedUnfound;
+
   /** The missing blobs that the throttle has admitted. */
   private final Set<String> admitted = new HashSet<>();
 
@@ -87,9 +90,7 @@ public final class MissingBlobs {
   boolean areMissingFor(Replica.Append append, Event event, Supplier<Optional<ChunkState>> state) {
     List<BlobRef> missing = missingIn(event, append.append().committed());
     if (missing.isEmpty()) {
-      if (!committed.isEmpty()) {
-        blobs.orElseThrow().files().onRepairFailed(chunk);
-      }
+      hasAcceptedUnfound |= !committed.isEmpty();
       waiting = null;
       return false;
     }
@@ -124,6 +125,14 @@ public final class MissingBlobs {
       }
     }
     return true;
+  }
+
+  /** Has a scrub look for unfound blobs, now that it can read their entries. */
+  void onAppended() {
+    if (hasAcceptedUnfound) {
+      hasAcceptedUnfound = false;
+      blobs.orElseThrow().files().onRepairFailed(chunk);
+    }
   }
 
   /** Whether so few replicas are in sync that writes may be waiting for this one. */

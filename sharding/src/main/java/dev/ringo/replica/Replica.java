@@ -491,6 +491,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (!isPartial) {
       state.sortKeys();
     }
+    missingBlobs.onAppended();
     closeIfDue(state);
   }
 

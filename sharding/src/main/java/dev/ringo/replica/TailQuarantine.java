@@ -205,7 +205,7 @@ public final class TailQuarantine {
   }
 
   /** Deletes the tails of chunks that were deleted or have expired. Blocks, and logs failures. */
-  public static void deleteRemoved(Path root, Predicate<ChunkInfo> isRemoved) {
+  public static void deleteRemoved(Path root, Predicate<ChunkInfo> isRemoved) throws IOException {
     try (DirectoryStream<Path> tails =
         Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + SUFFIX)) {
       for (Path directory : tails) {
@@ -213,8 +213,6 @@ public final class TailQuarantine {
           delete(directory);
         }
       }
-    } catch (IOException e) {
-      LOG.warn("Could not delete obsolete quarantined entries in {}: {}", root, e.toString());
     }
   }
 

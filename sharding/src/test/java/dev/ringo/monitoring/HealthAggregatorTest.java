@@ -154,7 +154,7 @@ final class HealthAggregatorTest {
     }
 
     @Override
-    public boolean mayBeRolledBack(PublishedReplica replica) {
+    public boolean isUnverified(PublishedReplica replica) {
       return rolledBack.contains(replica);
     }
 

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -103,8 +104,7 @@ public final class BlobFiles {
   /** Directories in which an entry was erased whose blob is not known. */
   private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
 
-  /** Chunks with a blob whose repair has failed since {@link #takeFailedRepairs}. */
-  private final Set<ChunkId> failedRepairs = ConcurrentHashMap.newKeySet();
+  private volatile Consumer<ChunkId> repairFailureListener = chunk -> {};
 
   public BlobFiles(Path root) {
     this(root, new FileAccess(), 0);
@@ -422,6 +422,12 @@ public final class BlobFiles {
     }
   }
 
+  /** Whether a chunk's blob, or its fragment here, has a file of the right length. */
+  public boolean hasLengthOf(ChunkId chunk, BlobRef blob) {
+    BlobLayout layout = layoutOf(chunk, blob);
+    return fileOf(chunk, layout).toFile().length() == layout.length();
+  }
+
   /** Whether the node has a chunk's blob, without damage. */
   public boolean isIntact(ChunkId chunk, BlobLayout blob) throws IOException {
     return StoredBlob.damageOf(access, fileOf(chunk, blob), blob).isEmpty();
@@ -684,14 +690,12 @@ public final class BlobFiles {
   }
 
   public void onRepairFailed(ChunkId chunk) {
-    failedRepairs.add(chunk);
+    repairFailureListener.accept(chunk);
   }
 
-  /** Returns the chunks in which the repair of a blob has failed since the last call. */
-  public List<ChunkId> takeFailedRepairs() {
-    List<ChunkId> chunks = List.copyOf(failedRepairs);
-    chunks.forEach(failedRepairs::remove);
-    return chunks;
+  /** Sets the listener of {@link #onRepairFailed}, which must not block. */
+  public void setRepairFailureListener(Consumer<ChunkId> listener) {
+    repairFailureListener = listener;
   }
 
   /** Deletes the blobs of a closed chunk that none of its entries needs. */

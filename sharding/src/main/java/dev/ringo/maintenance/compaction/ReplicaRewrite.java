@@ -34,10 +34,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 
 /**
  * Replaces the dead entries of a closed replica by placeholders. On disk, a new data file
@@ -52,46 +50,49 @@ public final class ReplicaRewrite {
   private final PublishedReplica replica;
   private final ChunkId chunk;
   private final BitSet dead;
-  private final LongFunction<Optional<Batch>> otherReplicas;
-  private final BiPredicate<Long, BlobRef> isLost;
+  private final Repairs repairs;
   private final Set<String> deadBlobs = new HashSet<>();
   private final Set<String> liveBlobs = new HashSet<>();
 
+  /** What a rewrite does about damage. */
+  public interface Repairs {
+    /**
+     * Returns the entry or the placeholder for an index that cannot be read here; empty if there is
+     * none.
+     */
+    Optional<Batch> replacementOf(long index);
+
+    /** Whether an entry with a blob becomes a placeholder, so that the blob is deleted. */
+    default boolean isLost(long index, BlobRef blob) {
+      return false;
+    }
+
+    /** Is evaluated just before the file is replaced. */
+    default boolean mayProceed() {
+      return true;
+    }
+  }
+
   /** Prepares to remove the entries whose log indexes are set in {@code dead}. */
   ReplicaRewrite(ReplicaActors actors, PublishedReplica replica, BitSet dead) {
-    this(actors, replica, dead, index -> Optional.empty(), (index, blob) -> false);
+    this(actors, replica, dead, index -> Optional.empty());
   }
 
   private ReplicaRewrite(
-      ReplicaActors actors,
-      PublishedReplica replica,
-      BitSet dead,
-      LongFunction<Optional<Batch>> otherReplicas,
-      BiPredicate<Long, BlobRef> isLost) {
+      ReplicaActors actors, PublishedReplica replica, BitSet dead, Repairs repairs) {
     this.system = actors.system();
     this.actors = actors;
     this.local = actors.local();
     this.replica = replica;
     this.chunk = replica.info().id();
     this.dead = dead;
-    this.otherReplicas = otherReplicas;
-    this.isLost = isLost;
+    this.repairs = repairs;
   }
 
-  /**
-   * Writes a new file with the same entries, and returns whether it replaced the old one.
-   *
-   * @param otherReplicas provides the entry at an index that cannot be read here
-   * @param isLost selects, by index and blob, the entries that become placeholders
-   */
-  public static boolean repair(
-      ReplicaActors actors,
-      PublishedReplica replica,
-      LongFunction<Optional<Batch>> otherReplicas,
-      BiPredicate<Long, BlobRef> isLost,
-      BooleanSupplier mayProceed)
+  /** Writes a new file for a damaged one, and returns whether it replaced that. */
+  public static boolean repair(ReplicaActors actors, PublishedReplica replica, Repairs repairs)
       throws IOException {
-    return new ReplicaRewrite(actors, replica, new BitSet(), otherReplicas, isLost).run(mayProceed);
+    return new ReplicaRewrite(actors, replica, new BitSet(), repairs).run(repairs::mayProceed);
   }
 
   /**
@@ -168,7 +169,10 @@ public final class ReplicaRewrite {
       return rewrite.entries().read(from, rewrite.log().log().last(), LocalLog.MAX_READ_BYTES);
     } catch (DamagedEntryException e) {
       Batch fetched =
-          otherReplicas.apply(from).or(() -> holeAt(rewrite.entries(), from)).orElseThrow(() -> e);
+          repairs
+              .replacementOf(from)
+              .or(() -> holeAt(rewrite.entries(), from))
+              .orElseThrow(() -> e);
       EntryScan entry = new EntryScan(fetched.bytes(), 0);
       entry.next();
       entry.verifyUnlessHole();
@@ -202,7 +206,7 @@ public final class ReplicaRewrite {
     for (long index = batch.first(); scan.next(); index++) {
       boolean isDead =
           (dead.get(Math.toIntExact(index)) && replica.log().epochAt(index).equals(batch.epoch()))
-              || (scan.blobRef().isPresent() && isLost.test(index, scan.blobRef().get()));
+              || (scan.blobRef().isPresent() && repairs.isLost(index, scan.blobRef().get()));
       scan.blobRef().ifPresent(blob -> (isDead ? deadBlobs : liveBlobs).add(blob.name()));
       byte[] entry = scan.toByteArray();
       bytes.writeBytes(

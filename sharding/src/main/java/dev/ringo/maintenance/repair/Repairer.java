@@ -1,14 +1,16 @@
 package dev.ringo.maintenance.repair;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.Patch;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -36,17 +38,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs damaged locations in the files of a node's replicas, one by one: fetches the entries from
- * other replicas, and has the journal write them over the damage. Blocks its thread.
+ * The job {@code repair}. Repairs damaged locations in the files of a node's replicas, one by one:
+ * fetches the entries from other replicas, and has the journal write them over the damage.
  *
  * <pre>
  *   damage known ──> fetch from another replica ──> do the entries fit? ──> overwrite ──> check
@@ -58,74 +58,106 @@ import org.slf4j.LoggerFactory;
  * Entries whose offsets are unknown are repaired together, as a gap, and then the replica is
  * reloaded.
  */
-final class Repairer {
+final class Repairer implements Job<ChunkId> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Repairer.class);
-
-  /** The backoff at which a failed repair is logged. A restarting node is back by then. */
-  private static final Duration WARN_AT_BACKOFF = Duration.ofSeconds(8);
-
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
-  private static final int MAX_WARNINGS = 10;
 
-  /** Each repair is followed by a pause as long as itself, up to this. */
-  private static final Duration MAX_PAUSE = Duration.ofMillis(100);
+  /** After this time, other replicas get their turn. */
+  private static final Duration TIME_SLICE = Duration.ofMillis(100);
 
-  /**
-   * The timeout of a write: the disk may be slow, or the journal may stop with its actor system.
-   */
-  private static final int WRITE_TIMEOUT_SECONDS = 60;
+  /** The pause after a time slice in which all repairs failed again. */
+  private static final Duration FUTILE_PAUSE = Duration.ofSeconds(1);
 
+  /** How often the repair of damage that does no harm is tried. */
+  private static final Duration DEAD_INTERVAL = Duration.ofMinutes(1);
+
+  private final RepairContext context;
   private final ActorSystem<?> system;
-  private final Catalog catalog;
   private final ClusterView view;
   private final NodeRpc rpc;
   private final LocalReplicaInventory local;
-  private final Map<ChunkId, PublishedReplica> published;
-  private final ActorRef<ReplicaHost.Command> host;
   private final StoreHealth health;
   private final ErasedKeys erased;
   private final Map<ChunkId, RepairRound> rounds = new HashMap<>();
 
   /** Replicas in which an erasure may have skipped a damaged entry that is repaired now. */
-  private final Set<ChunkId> erasedByRepair = new HashSet<>();
+  private final Set<ChunkId> erasedByRepair = ConcurrentHashMap.newKeySet();
 
-  Repairer(
-      ActorSystem<?> system,
-      ClusterView view,
-      NodeRpc rpc,
-      Catalog catalog,
-      LocalReplicaInventory local,
-      ActorRef<ReplicaHost.Command> host) {
-    this.system = system;
-    this.catalog = catalog;
-    this.view = view;
-    this.rpc = rpc;
+  Repairer(RepairContext context) {
+    this.context = context;
+    this.system = context.system();
+    this.view = context.view();
+    this.rpc = context.rpc();
+    this.local = context.local();
     this.health = local.health();
     this.erased = local.erased();
-    this.local = local;
-    this.published = local.ofDomains();
-    this.host = host;
   }
 
-  /** Repairs all that can be repaired now. Must be called periodically, by one thread at a time. */
-  void repair() {
-    rounds.keySet().retainAll(published.keySet());
-    health.unreadable().stream()
-        .filter(chunk -> damaged(chunk).isEmpty())
-        .forEach(health::markIntact);
-    Set<ChunkId> due = new TreeSet<>(erasedByRepair);
-    local.damaged().forEach(replica -> due.add(replica.info().id()));
-    for (ChunkId chunk : due) {
-      damaged(chunk).ifPresent(this::prepare);
-      Optional<PublishedReplica> replica = damaged(chunk);
-      while (replica.isPresent() && tryRepairNext(replica.get())) {
-        replica = damaged(chunk);
-      }
-      if (replica.isEmpty() && published.containsKey(chunk) && erasedByRepair.remove(chunk)) {
+  void start() {
+    JobQueue<ChunkId> queue = new JobQueue<>();
+    context
+        .catalog()
+        .states()
+        .subscribe(chunk -> damaged(chunk).ifPresent(any -> queue.add(chunk)), () -> {});
+    context.start(
+        "repair",
+        queue,
+        chunk ->
+            damaged(chunk).isPresent()
+                || erasedByRepair.contains(chunk)
+                || health.hasBadSector(chunk),
+        this);
+  }
+
+  @Override
+  public Step step(ChunkId chunk) throws IOException {
+    Optional<PublishedReplica> found = damaged(chunk);
+    if (found.isEmpty()) {
+      rounds.remove(chunk);
+      health.markIntact(chunk);
+      if (context.replicaOf(chunk).isPresent() && erasedByRepair.remove(chunk)) {
         completeErasure(chunk);
       }
+      return Step.DONE;
     }
+    PublishedReplica replica = found.get();
+    prepare(replica);
+    RepairRound round = rounds.computeIfAbsent(chunk, any -> new RepairRound());
+    long start = System.nanoTime();
+    boolean hasChanged = false;
+    Optional<Repair> next;
+    do {
+      next = nextOf(replica, round);
+      hasChanged |= next.isPresent() && repair(next.get(), round);
+    } while (next.isPresent() && System.nanoTime() - start < TIME_SLICE.toNanos());
+    if (hasChanged) {
+      local.changed(chunk);
+    }
+    return next.isPresent()
+        ? Step.unfinished(hasChanged ? Duration.ZERO : FUTILE_PAUSE)
+        : end(replica, round);
+  }
+
+  private Step end(PublishedReplica replica, RepairRound round) throws IOException {
+    rounds.remove(replica.info().id());
+    if (round.needsReload()) {
+      reload(replica);
+    }
+    Damage damage = replica.stored().damage();
+    if (round.failure().isEmpty()) {
+      // The next step finds the replica intact, unless it is still to be reloaded.
+      return Step.after(FUTILE_PAUSE);
+    } else if (damage.deadCount() == replica.stored().damageCount()) {
+      return Step.after(DEAD_INTERVAL);
+    } else if (damage.hasOnlyUnfound()) {
+      return Step.blocked(round.failure().get());
+    }
+    throw new IOException(round.failure().get());
+  }
+
+  private void reload(PublishedReplica replica) {
+    context.actors().host().tell(new ReplicaHost.Reload(replica.info().id()));
   }
 
   /** Starts a new round if there is new damage, or a replica that has not been asked yet. */
@@ -135,7 +167,7 @@ final class Repairer {
     if (hasGrown) {
       reduceToHoles(replica);
     }
-    if (damage.setSources(sourcesOf(replica)) || hasGrown) {
+    if (damage.setSources(context.peersOf(replica)) || hasGrown) {
       rounds.remove(replica.info().id());
     }
   }
@@ -152,47 +184,22 @@ final class Repairer {
         health.repaired();
       }
       if (isRestored && !log.damage().gaps().isEmpty()) {
-        host.tell(new ReplicaHost.Reload(chunk));
+        reload(replica);
       }
     } catch (IOException e) {
       LOG.warn("Could not restore the heads of {}: {}", chunk, e.toString());
     }
   }
 
-  private Set<ReplicaId> sourcesOf(PublishedReplica replica) {
-    return replica.reachablePeers(catalog.states(), view.membership());
-  }
-
   /** Removes the leftover keys, counts and blobs of erased entries. */
   private void completeErasure(ChunkId chunk) {
     local.blobs().ifPresent(values -> values.files().requestCleanup(chunk));
     FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
-        .whenComplete(
-            (done, failure) ->
-                host.tell(new ReplicaHost.ForReplica(chunk, Replica.Erased.UNKNOWN)));
+        .whenComplete((done, failure) -> context.actors().tell(chunk, Replica.Erased.UNKNOWN));
   }
 
   private Optional<PublishedReplica> damaged(ChunkId chunk) {
-    return Optional.ofNullable(published.get(chunk))
-        .filter(replica -> replica.stored().isDamaged());
-  }
-
-  /** Tries to repair the next damaged location of a replica; returns false if none is due now. */
-  private boolean tryRepairNext(PublishedReplica replica) {
-    RepairRound round = rounds.computeIfAbsent(replica.info().id(), fresh -> new RepairRound());
-    if (round.isBackingOff(System.nanoTime())) {
-      return false;
-    }
-    try {
-      Optional<Repair> next = nextOf(replica, round);
-      long start = System.nanoTime();
-      next.ifPresent(repair -> repair(repair, round));
-      LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE.toNanos()));
-      return next.isPresent();
-    } catch (DamagedEntryException e) {
-      // The offset index is damaged and is being rebuilt.
-      return false;
-    }
+    return context.replicaOf(chunk).filter(replica -> replica.stored().isDamaged());
   }
 
   private Optional<Repair> nextOf(PublishedReplica replica, RepairRound round) {
@@ -202,18 +209,14 @@ final class Repairer {
     if (entry.isPresent()) {
       return Optional.of(Repair.entry(replica, entry.get()));
     }
-    Optional<Damage.Gap> gap = round.nextGap(damage, last);
-    if (gap.isEmpty() && round.end(System.nanoTime())) {
-      host.tell(new ReplicaHost.Reload(replica.info().id()));
-    }
-    return gap.map(found -> Repair.gap(replica, found));
+    return round.nextGap(damage, last).map(found -> Repair.gap(replica, found));
   }
 
-  private void repair(Repair repair, RepairRound round) {
+  /** Returns whether the location was repaired, or more is known about its damage. */
+  private boolean repair(Repair repair, RepairRound round) {
     // The read error may have been transient.
     if (!repair.isGap() && isIntact(repair)) {
-      round.repaired(false);
-      return;
+      return true;
     }
     String id = Replica.persistenceIdOf(repair.replica().info().id()).id();
     long file = repair.replica().dataFileId();
@@ -229,26 +232,23 @@ final class Repairer {
       if (repair.hasErasedEntry()) {
         erasedByRepair.add(repair.replica().info().id());
       }
-      return;
+      return true;
     }
+    round.failed(repair + ": " + failure.get());
     Damage damage = repair.replica().stored().damage();
     if (isFetched) {
       damage.markFound(repair.damage().first(), repair.damage().last());
     }
     if (!isFetched && repair.isUnfound() && !damage.isUnfound(repair.damage().first())) {
       damage.markUnfound(repair.damage().first(), repair.damage().last());
-      round.becameUnfound();
-    } else {
-      round.failed(System.nanoTime());
+      return true;
     }
-    if (round.backoff().equals(WARN_AT_BACKOFF) && round.failures() <= MAX_WARNINGS) {
-      LOG.warn("{} cannot be repaired yet: {}", repair, failure.get());
-    }
+    return false;
   }
 
   /** Fetches the damaged entries from another replica; returns whether one had them. */
   private boolean fetch(Repair repair) {
-    List<ReplicaId> sources = new ArrayList<>(sourcesOf(repair.replica()));
+    List<ReplicaId> sources = new ArrayList<>(context.peersOf(repair.replica()));
     Collections.shuffle(sources);
     if (view.membership().responsiveFirst(sources).stream()
         .anyMatch(source -> fetch(repair, source))) {
@@ -306,18 +306,18 @@ final class Repairer {
       // If the bytes are equal, they were just repaired or the read error was transient.
       if (!Arrays.equals(before, after)) {
         Patch patch = new Patch(file, offset, before, after);
-        FileJournal.repair(system, id, patch, isValid)
-            .toCompletableFuture()
-            .orTimeout(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .join();
+        ReplicaActors.await(FileJournal.repair(system, id, patch, isValid));
         health.repaired();
         LOG.info("{} was repaired", repair);
       }
     } catch (UncheckedIOException e) {
       // The rest of the entry's disk block cannot be read, so the block cannot be written.
-      // The scrubber replaces the file.
-      health.unreadable(
-          repair.replica().info().id(), repair + " cannot be read from the disk: " + e.getCause());
+      // The FileRewriter replaces the file. Other failures say nothing about the disk.
+      ChunkId chunk = repair.replica().info().id();
+      if (Disk.isDeviceError(e.getCause()) && !health.hasBadSector(chunk)) {
+        health.unreadable(chunk, repair + " cannot be read from the disk: " + e.getCause());
+        local.changed(chunk);
+      }
       return Optional.of(e.toString());
     } catch (CompletionException e) {
       return Optional.of(e.toString());
@@ -327,7 +327,7 @@ final class Repairer {
 
   /** Whether the repaired entries can be read. A gap is checked when its replica is reloaded. */
   private boolean isIntact(Repair repair) {
-    PublishedReplica replica = published.get(repair.replica().info().id());
+    PublishedReplica replica = local.ofDomains().get(repair.replica().info().id());
     if (replica == null || repair.isGap()) {
       return true;
     }

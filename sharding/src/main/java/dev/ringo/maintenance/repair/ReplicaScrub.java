@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.repair;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.format.BlobLayout;
@@ -8,11 +7,12 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.coding.Fragment;
+import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.Patch;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
@@ -21,6 +21,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.store.TreeRoot;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LeafHashes;
 import dev.ringo.storage.log.StoredLog;
@@ -29,17 +30,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,13 +62,12 @@ final class ReplicaScrub {
   private static final Duration STEP = Duration.ofMillis(100);
 
   private static final int STEPS_PER_SECOND = 10;
-  private static final long MAX_DELAY_MILLIS = 60_000;
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
-  /** The time that the scrub waits for the check of a value. */
-  private static final int CHECK_MINUTES = 2;
-
-  /** The time limit of a check: the value may have to come from another node. */
-  private static final Duration CHECK_TIMEOUT = Duration.ofHours(1);
+  /**
+   * A blob counts as damaged if its check and its repair take longer. The rescrub goes on with it.
+   */
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
 
   /** The number of damaged parts to remember. The next scrub finds further ones. */
   private static final int MAX_SPANS = 1000;
@@ -75,34 +75,55 @@ final class ReplicaScrub {
   /**
    * The resources that the scrubs of a node share.
    *
+   * @param replicas returns the replicas of a chunk
    * @param values the blob store
    * @param bytes read since the start
    * @param hashes receives the hashes of the replicas that were read completely
-   * @param damagedSpans receives the damaged parts of their files, which may belong to no entry
-   * @param onChecked receives the result of each check of a value, which may be late
    */
   record Resources(
       ActorSystem<?> system,
       NodeRpc rpc,
-      Catalog catalog,
+      Function<ChunkId, List<ReplicaId>> replicas,
       StoreHealth health,
       Map<ChunkId, PublishedReplica> published,
       Optional<LocalBlobs> values,
       long bytesPerSecond,
       LongAdder bytes,
-      ScrubHashes hashes,
-      Map<ChunkId, List<Span>> damagedSpans,
-      Consumer<BlobHost.Checked> onChecked) {}
+      ScrubHashes hashes) {
 
-  enum Result {
-    DONE,
-    FAILED,
-    POSTPONED
+    /** Counts bytes that were read, and waits for as long as the rate limit allots to them. */
+    void pause(long read) {
+      bytes.add(read);
+      long millis = Math.min(1000 * read / bytesPerSecond, MAX_PAUSE.toMillis());
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** Corrects a single-byte error in a frame that is not user data. */
+    void correct(String persistenceId, Patch patch) {
+      try {
+        ReplicaActors.await(FileJournal.repair(system, persistenceId, patch, () -> true));
+        health.repaired();
+        LOG.info("repaired a frame in {}", persistenceId);
+      } catch (CompletionException e) {
+        LOG.debug("A frame in {} stays damaged, and is reported: {}", persistenceId, e.toString());
+      }
+    }
   }
+
+  /**
+   * The findings outside of entries.
+   *
+   * @param replica its state at the end of the scrub
+   * @param spans the damaged parts of the data file
+   * @param blobs the indexes of the entries whose blobs could not be repaired
+   */
+  record Result(PublishedReplica replica, List<Span> spans, BitSet blobs) {}
+
+  private record Blob(long index, BlobRef ref) {}
 
   private final ActorSystem<?> system;
   private final NodeRpc rpc;
-  private final Catalog catalog;
+
   private final PublishedReplica replica;
   private final ChunkId chunk;
   private final Resources resources;
@@ -111,16 +132,13 @@ final class ReplicaScrub {
   private final LeafHashes leaves = new LeafHashes();
   private final List<Span> damaged = new ArrayList<>();
 
-  /** Blobs that were found and are not yet checked. */
-  private final Deque<BlobRef> values = new ArrayDeque<>();
+  private final BitSet damagedBlobs = new BitSet();
 
-  private final Map<String, Long> blobIndexes = new HashMap<>();
+  /** Blobs that were found and are not yet checked. */
+  private final Deque<Blob> blobs = new ArrayDeque<>();
 
   private long offset;
   private boolean isFileRead;
-
-  /** The last failure of the disk to read a part of the file; null if there was none. */
-  private IOException failure;
 
   /**
    * @param isRetry whether a blob's repair has failed. Data fragments are then compared with the
@@ -130,36 +148,28 @@ final class ReplicaScrub {
     this.isRetry = isRetry;
     this.system = resources.system();
     this.rpc = resources.rpc();
-    this.catalog = resources.catalog();
+
     this.replica = replica;
     this.chunk = replica.info().id();
     this.resources = resources;
     this.health = resources.health();
   }
 
-  Result run() {
+  /** Returns nothing if the replica was dropped, reloaded or compacted meanwhile. */
+  Optional<Result> run(Runnable onProgress) throws IOException {
     try {
       Optional<PublishedReplica> latest = current();
-      while (latest.isPresent() && readNext(latest.get())) {
+      while (latest.isPresent() && readNext(latest.get(), onProgress)) {
         latest = current();
       }
-      if (latest.isEmpty()) {
-        return Result.POSTPONED;
-      }
-      compare(latest.get());
-      if (failure != null) {
-        throw failure;
-      }
-      return Result.DONE;
+      latest.ifPresent(this::compare);
+      return latest.map(it -> new Result(it, damaged, damagedBlobs));
     } catch (IOException | RuntimeException e) {
-      LOG.error("Parts of the file of {} cannot be read: {}", this, e.toString());
-      return Result.FAILED;
+      if (current().isPresent()) {
+        throw e;
+      }
+      return Optional.empty();
     }
-  }
-
-  /** Returns the index of the entry that refers to a blob, once the scrub is done. */
-  Optional<Long> indexOf(String blob) {
-    return Optional.ofNullable(blobIndexes.get(blob));
   }
 
   /** Returns the replica as it is now; empty if it was dropped, is reloading, or the node stops. */
@@ -172,21 +182,24 @@ final class ReplicaScrub {
   }
 
   /** Reads the next part, and pauses; returns false if everything was read. */
-  private boolean readNext(PublishedReplica latest) throws IOException {
+  private boolean readNext(PublishedReplica latest, Runnable onProgress) throws IOException {
     int share = (int) Math.min(Integer.MAX_VALUE, resources.bytesPerSecond() / STEPS_PER_SECOND);
     long last = Math.min(replica.log().last(), latest.log().last());
     Duration delay = STEP;
     if (!isFileRead) {
       readFile(latest, share);
     } else if (latest.stored().awaitsRecovery()) {
-      LOG.debug("Waiting for the recovery of {}", this);
+      LockSupport.parkNanos(STEP.toNanos());
+      return true;
     } else if (leaves.next() <= last) {
       resources.bytes().add(leaves.read(latest.stored(), last, share, this::collectBlobs));
-    } else if (!values.isEmpty() && resources.values().isPresent()) {
-      delay = check(values.remove(), resources.values().get().host());
+    } else if (!blobs.isEmpty() && resources.values().isPresent()) {
+      check(blobs.remove(), resources.values().get());
+      delay = Duration.ZERO;
     } else {
       return false;
     }
+    onProgress.run();
     LockSupport.parkNanos(delay.toNanos());
     return true;
   }
@@ -194,9 +207,12 @@ final class ReplicaScrub {
   private void readFile(PublishedReplica latest, int bytes) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
     FileCheck.Part part = FileCheck.part(system, id, offset, bytes);
-    part.patches().forEach(patch -> repair(system, health, toString(), id, patch));
+    part.patches().forEach(patch -> resources.correct(id, patch));
     part.damaged().stream().limit(MAX_SPANS - damaged.size()).forEach(damaged::add);
-    failure = part.failure().orElse(failure);
+    if (part.failure().filter(it -> !Disk.isDeviceError(it)).isPresent()) {
+      // Unlike a bad sector, this says nothing about the file.
+      throw part.failure().get();
+    }
     resources.bytes().add(part.next() - offset);
     offset = part.next();
     isFileRead = part.end();
@@ -207,17 +223,6 @@ final class ReplicaScrub {
       }
       FileJournal.completeHeads(system, id);
     }
-  }
-
-  /** Corrects a known single-byte error in a frame that is not user data. */
-  static void repair(
-      ActorSystem<?> system, StoreHealth health, String file, String persistenceId, Patch patch) {
-    FileJournal.repair(system, persistenceId, patch, () -> true)
-        .thenRun(
-            () -> {
-              health.repaired();
-              LOG.info("repaired a frame in {}", file);
-            });
   }
 
   /** Checks the key index, because a get cannot detect that an entry is missing from it. */
@@ -233,45 +238,44 @@ final class ReplicaScrub {
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     for (long index = batch.first(); scan.next(); index++) {
       if (scan.isBlob()) {
-        values.add(scan.blobRef().orElseThrow());
-        blobIndexes.put(values.getLast().name(), index);
+        blobs.add(new Blob(index, scan.blobRef().orElseThrow()));
       }
     }
   }
 
-  /** Has the host check a blob and repair it if necessary. Returns the throttling delay. */
-  private Duration check(BlobRef value, ActorRef<BlobHost.Command> host) {
-
-    BlobLayout layout = resources.values().orElseThrow().files().layoutOf(chunk, value);
+  /** Has the host check a blob and repair it if necessary, and pauses. */
+  private void check(Blob blob, LocalBlobs store) {
+    BlobLayout layout = store.files().layoutOf(chunk, blob.ref());
     boolean isDeep = layout instanceof Fragment fragment && (isRetry || fragment.slot().isParity());
-    CompletionStage<BlobHost.Checked> reply =
-        AskPattern.ask(
-            host,
-            replyTo -> new BlobHost.Check(chunk, value, replyTo, isDeep),
-            CHECK_TIMEOUT,
-            system.scheduler());
-    reply.thenAccept(resources.onChecked());
-    boolean isUnchecked =
-        reply
-            .thenApply(checked -> checked.state() == BlobHost.State.UNCHECKED)
-            .toCompletableFuture()
-            .completeOnTimeout(false, CHECK_MINUTES, TimeUnit.MINUTES)
-            .join();
-    if (isUnchecked) {
-      // The value is checked again after the others.
-      values.add(value);
-      return STEP;
+    long start = System.nanoTime();
+    BlobHost.State state = ask(store, blob.ref(), isDeep);
+    while (state == BlobHost.State.UNCHECKED
+        && System.nanoTime() - start < CHECK_TIMEOUT.toNanos()
+        && current().isPresent()) {
+      LockSupport.parkNanos(STEP.toNanos());
+      state = ask(store, blob.ref(), isDeep);
     }
-    long bytes = isDeep ? value.length() : layout.length();
-    resources.bytes().add(bytes);
-    // The time that the rate limit allots to this many bytes.
-    long millis = 1000 * bytes / resources.bytesPerSecond();
-    return Duration.ofMillis(Math.min(millis, MAX_DELAY_MILLIS));
+    if (state == BlobHost.State.REPAIRED) {
+      health.repaired();
+    }
+    damagedBlobs.set(Math.toIntExact(blob.index()), !state.isSound());
+    resources.pause(isDeep ? blob.ref().length() : layout.length());
+  }
+
+  private BlobHost.State ask(LocalBlobs store, BlobRef blob, boolean isDeep) {
+    return AskPattern.<BlobHost.Command, BlobHost.Checked>ask(
+            store.host(),
+            replyTo -> new BlobHost.Check(chunk, blob, replyTo, isDeep),
+            CHECK_TIMEOUT,
+            system.scheduler())
+        .handle((checked, failure) -> failure == null ? checked.state() : BlobHost.State.UNCHECKED)
+        .toCompletableFuture()
+        .join();
   }
 
   private void compare(PublishedReplica latest) {
     leaves.end();
-    resources.damagedSpans().put(chunk, damaged);
+
     resources.hashes().put(chunk, replica.replica(), latest.stored(), leaves);
     long last = leaves.next() - 1;
     if (last > 0) {
@@ -286,7 +290,7 @@ final class ReplicaScrub {
     }
     ReplicaComparison comparison =
         new ReplicaComparison(chunk, leaves, resources.published(), rpc, health);
-    catalog.states().replicasOf(chunk).stream()
+    resources.replicas().apply(chunk).stream()
         .filter(other -> !other.equals(replica.replica()))
         .forEach(comparison::compareWith);
   }

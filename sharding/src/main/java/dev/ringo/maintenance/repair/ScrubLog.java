@@ -8,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -32,13 +35,10 @@ final class ScrubLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScrubLog.class);
 
-  /** A replica that could not be read is tried again after the period divided by this number. */
-  private static final int RETRY_DIVISOR = 7;
-
   /** Overdue replicas, as after a long downtime, are read at this multiple of the normal pace. */
   private static final int CATCH_UP_FACTOR = 4;
 
-  private static final long MAX_SPACING_SECONDS = 60;
+  private static final Duration MAX_SPACING = Duration.ofMinutes(1);
 
   /** The time that is saved for a damaged replica. */
   private static final long URGENT = 0;
@@ -86,18 +86,17 @@ final class ScrubLog {
   }
 
   /**
-   * Returns the most overdue of the loaded replicas; empty if there is none, or it is too early.
+   * Returns the most overdue of some replicas; empty if there is none, or it is too early.
    *
    * @param previous when the previous scrub began, or else when the node started
    */
-  synchronized Optional<ChunkId> due(Predicate<ChunkId> isLoaded, long previous, long now) {
-    long spacing = period.toSeconds() / CATCH_UP_FACTOR / Math.max(1, scrubs.size());
-    boolean isTooEarly = now >= previous && now - previous < Math.min(spacing, MAX_SPACING_SECONDS);
+  synchronized Optional<ChunkId> due(Predicate<ChunkId> isCandidate, long previous, long now) {
+    boolean isTooEarly = now >= previous && now - previous < spacing().toSeconds();
     long latest = isTooEarly ? URGENT : now - period.toSeconds();
     return queue.stream()
         .takeWhile(scrub -> scrub.time() <= latest)
         .map(Scrub::replica)
-        .filter(isLoaded)
+        .filter(isCandidate)
         .findFirst();
   }
 
@@ -109,9 +108,15 @@ final class ScrubLog {
     unsaved.add(replica);
   }
 
-  /** Records that a replica could not be read completely; it is due after a part of the period. */
-  void failed(ChunkId replica, long now) {
-    done(replica, now - period.toSeconds() + period.dividedBy(RETRY_DIVISOR).toSeconds());
+  /** Returns the minimum time between the starts of two scrubs that are not urgent. */
+  synchronized Duration spacing() {
+    Duration share = period.dividedBy((long) CATCH_UP_FACTOR * Math.max(1, scrubs.size()));
+    return Collections.min(List.of(share, MAX_SPACING));
+  }
+
+  /** Returns when a replica was last read completely, as far as that is known. */
+  synchronized Instant lastScrubOf(ChunkId replica) {
+    return Instant.ofEpochSecond(scrubs.containsKey(replica) ? scrubs.get(replica).time() : 0);
   }
 
   /** Returns all replicas with a time, some of which may still be loading. */
@@ -125,7 +130,7 @@ final class ScrubLog {
   }
 
   /** Saves any changes. {@code damaged} replicas are due after a restart, which forgets damage. */
-  synchronized void save(Set<ChunkId> damaged) {
+  synchronized void save(Set<ChunkId> damaged) throws IOException {
     if (!damaged.equals(savedAsDamaged)) {
       unsaved.addAll(savedAsDamaged);
       unsaved.addAll(damaged);
@@ -148,7 +153,7 @@ final class ScrubLog {
       unsaved.clear();
     } catch (IOException e) {
       isAppendable = false;
-      LOG.warn("{} could not be written: {}", file, e.toString());
+      throw e;
     }
   }
 

@@ -5,7 +5,7 @@ import dev.ringo.journal.ConfigSection;
 import java.time.Duration;
 
 /** The settings of {@code ringo.scrub}. */
-public record ScrubSettings(Duration period, long bytesPerSecond) {
+public record ScrubSettings(Duration period, long bytesPerSecond, Duration fileCheckPeriod) {
 
   private static final long MIN_BYTES = 64 * 1024;
 
@@ -16,6 +16,6 @@ public record ScrubSettings(Duration period, long bytesPerSecond) {
     section.require(period.toMinutes() >= 1, "period", "1 minute or more");
     long bytes = scrub.getBytes("bytes-per-second");
     section.require(bytes >= MIN_BYTES, "bytes-per-second", "64 KiB or more");
-    return new ScrubSettings(period, bytes);
+    return new ScrubSettings(period, bytes, section.positive("file-check-period"));
   }
 }

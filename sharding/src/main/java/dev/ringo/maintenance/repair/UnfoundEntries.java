@@ -3,6 +3,7 @@ package dev.ringo.maintenance.repair;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.maintenance.compaction.DeadValues;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import java.util.BitSet;
@@ -22,7 +23,7 @@ record UnfoundEntries(PublishedReplica replica, BitSet erased, BitSet dead, BitS
       BitSet indexes,
       ErasedKeys erasures,
       IntPredicate isRemovedElsewhere,
-      Scrubber.Rewriter rewriter) {
+      DeadValues deadValues) {
     UnfoundEntries entries = new UnfoundEntries(replica, new BitSet(), new BitSet(), new BitSet());
     indexes.stream()
         .forEach(
@@ -37,7 +38,7 @@ record UnfoundEntries(PublishedReplica replica, BitSet erased, BitSet dead, BitS
                                     : entries.others)
                                 .set(index)));
     try {
-      entries.dead.or(rewriter.deadAmong(replica, entries.others));
+      entries.dead.or(deadValues.among(replica, entries.others));
       entries.others.andNot(entries.dead);
     } catch (RuntimeException e) {
       LOG.debug("Cannot tell which holes of {} are dead: {}", replica.info().id(), e.toString());

@@ -27,6 +27,7 @@ import dev.ringo.throttle.ReplicationThrottle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -159,7 +160,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     /** The blob is damaged or missing, and could not be pulled or decoded from other nodes. */
     @CodecTag(2)
     DAMAGED,
-    /** Too many checks are in flight, or the node has no replica of the chunk. */
+    /** Too many checks are in flight, the node has no replica of the chunk, or may not read it. */
     @CodecTag(3)
     UNCHECKED;
 
@@ -171,8 +172,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   public record Checked(ChunkId chunk, String name, State state) implements DataMessage {}
 
-  /** The result of a check; empty if the blob cannot be read. */
-  private record CheckFinished(Check check, Optional<Boolean> isIntact) implements Command {}
+  /** The result of a check; empty if the blob cannot be read, perhaps as access is denied. */
+  private record CheckFinished(Check check, Optional<Boolean> isIntact, boolean isDenied)
+      implements Command {}
 
   private record Repaired(Pulled pulled) implements Command {}
 
@@ -454,6 +456,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   private static Behavior<Check> check(BlobFiles files, Check check, ActorRef<Command> host) {
     Optional<Boolean> isIntact = Optional.empty();
+    boolean isDenied = false;
     try {
       BlobLayout layout = files.layoutOf(check.chunk(), check.value());
       isIntact =
@@ -461,9 +464,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
               files.isIntact(check.chunk(), layout)
                   || (layout instanceof Fragment && isRemoved(files, check)));
     } catch (IOException | RuntimeException e) {
+      isDenied = e instanceof AccessDeniedException;
       LOG.warn("{} of {} cannot be read: {}", check.value(), check.chunk(), e.toString());
     }
-    host.tell(new CheckFinished(check, isIntact));
+    host.tell(new CheckFinished(check, isIntact, isDenied));
     return Behaviors.same();
   }
 
@@ -509,6 +513,11 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       return this;
     } else if (files.isErased(check.chunk(), check.value().name())) {
       completeCheck(check, State.INTACT);
+      return this;
+    } else if (finished.isDenied()) {
+      // The blob may be intact, so nobody may discard it as lost. The scrub names the cause.
+      files.onRepairFailed(check.chunk());
+      completeCheck(check, State.UNCHECKED);
       return this;
     } else if (finished.isIntact().isEmpty()) {
       completeCheck(check, State.DAMAGED);

@@ -7,12 +7,14 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.host.ReplicaHost.Step;
+import dev.ringo.replica.host.ReplicaInventory.Treatment;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
@@ -358,6 +360,7 @@ final class LocalReplicas {
     } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
       if (node.published().remove(chunk) != null) {
         // The files were removed while the replica was passivated.
+        inventory.row(chunk).hasLostFile = true;
         suspect.add(chunk);
       }
       inventory.transition(chunk, ReplicaLifecycle.EMPTY);
@@ -395,11 +398,13 @@ final class LocalReplicas {
           context.scheduleOnce(
               RESTART_DELAY, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
       case QUARANTINING -> {
-        if (inventory.row(chunk).isLossAccepted) {
-          acceptLoss(chunk);
-        } else {
-          health.unread(chunk, false);
-          rename(chunk);
+        switch (inventory.row(chunk).treatment) {
+          case ACCEPT_LOSS -> acceptLoss(chunk);
+          case REOPEN -> readAnew(chunk);
+          case QUARANTINE -> {
+            health.unread(chunk, false);
+            rename(chunk);
+          }
         }
       }
       case DELETING -> {
@@ -416,8 +421,11 @@ final class LocalReplicas {
   }
 
   private void deleteLeftovers(ChunkId chunk) {
+    String id = persistenceIdOf(chunk);
     context.pipeToSelf(
-        node.deleteLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
+        inventory.row(chunk).hasLostFile
+            ? node.store().deleteEmpty(context.getSystem(), id)
+            : node.deleteLeftovers(context.getSystem(), chunk, id),
         (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
@@ -518,22 +526,61 @@ final class LocalReplicas {
               node.published(),
               node.health(),
               context.getSelf(),
-              () -> quarantine(chunk, true)),
+              () -> stopFor(Treatment.ACCEPT_LOSS, chunk)),
           QUARANTINE + chunk);
     }
   }
 
   /** Stops a replica that has no published state, then quarantines its files. */
   void quarantine(ChunkId chunk) {
-    quarantine(chunk, false);
+    stopFor(Treatment.QUARANTINE, chunk);
   }
 
-  private void quarantine(ChunkId chunk, boolean isLossAccepted) {
+  private void stopFor(Treatment treatment, ChunkId chunk) {
     if (!hasPublished(chunk)
         && state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
       inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
-      inventory.row(chunk).isLossAccepted = isLossAccepted;
+      inventory.row(chunk).treatment = treatment;
       context.stop(inventory.row(chunk).actor);
+    }
+  }
+
+  /** See {@link ReplicaHost.Reopen}. The caller repeats it until the files match the replica. */
+  void reopen(ChunkId chunk) {
+    if (state(chunk).buffersMessages()) {
+      // Its activation reads the files.
+      activate(chunk);
+    } else if (state(chunk) == ReplicaLifecycle.QUARANTINE_STOPPING) {
+      context.stop(inventory.row(chunk).actor);
+    } else if (!hasPublished(chunk)) {
+      stopFor(Treatment.REOPEN, chunk);
+    } else if (state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
+      // Unlike a stop from outside, this one waits for a write in flight.
+      tell(chunk, Replica.Reload.INSTANCE);
+      inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
+      inventory.row(chunk).treatment = Treatment.REOPEN;
+    }
+  }
+
+  private void readAnew(ChunkId chunk) {
+    health.unread(chunk, true);
+    String id = persistenceIdOf(chunk);
+    ActorSystem<?> system = context.getSystem();
+    context.pipeToSelf(
+        FileJournal.release(system, id)
+            .thenApply(bytes -> EventReader.existsIn(FileJournal.directory(system).resolve(id))),
+        (hasFile, failure) -> new Step(() -> onClosed(chunk, failure != null || hasFile)));
+  }
+
+  /** As at a start, a directory without a data file is no replica, and keeps its blobs. */
+  private void onClosed(ChunkId chunk, boolean mayHaveFile) {
+    if (mayHaveFile) {
+      resume(chunk);
+      stopIfEmpty(chunk);
+    } else {
+      inventory.transition(chunk, ReplicaLifecycle.ABSENT);
+      health.unread(chunk, false);
+      suspect.add(chunk);
     }
   }
 

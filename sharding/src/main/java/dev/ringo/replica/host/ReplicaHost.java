@@ -41,6 +41,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           GetStats,
           AreAllLoaded,
           Reload,
+          Reopen,
           ForReplica,
           QuarantineReplica,
           Step {}
@@ -142,6 +143,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /** Makes a replica read its file again, after the file was repaired. */
   public record Reload(ChunkId chunk) implements Command {}
 
+  /** Makes the node forget what it knows of a replica, and read its files as after a start. */
+  public record Reopen(ChunkId chunk) implements Command {}
+
   /** Forwards a command to the current replica of a chunk, if there is one. */
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
 
@@ -239,6 +243,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(
             AreAllLoaded.class, handler(request -> request.replyTo().tell(replicas.areAllLoaded())))
         .onMessage(Reload.class, handler(message -> replicas.reload(message.chunk())))
+        .onMessage(Reopen.class, handler(message -> replicas.reopen(message.chunk())))
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
         .onMessage(QuarantineReplica.class, handler(it -> replicas.quarantine(it.chunk())))

@@ -14,6 +14,18 @@ import java.util.Objects;
  */
 final class ReplicaInventory {
 
+  /** What is done with the files of a replica that has lost events. */
+  enum Treatment {
+    /** They are moved away. */
+    QUARANTINE,
+
+    /** The replica continues from their readable part. */
+    ACCEPT_LOSS,
+
+    /** They are read anew, which shows what is left. */
+    REOPEN
+  }
+
   /** What the node knows about one replica. */
   static final class Row {
     private ReplicaLifecycle state = ReplicaLifecycle.ABSENT;
@@ -26,8 +38,11 @@ final class ReplicaInventory {
     /** The number of recoveries that failed because of corrupt data. */
     int corruptRecoveries;
 
-    /** Whether the current quarantine leaves the truncated file in place, to continue from it. */
-    boolean isLossAccepted;
+    /** What happens to the files in the state {@link ReplicaLifecycle#QUARANTINING}. */
+    Treatment treatment;
+
+    /** Whether the data file was removed from outside, so that the blobs may still be needed. */
+    boolean hasLostFile;
 
     /** The entries for whose index memory is reserved, until the activation ends. */
     private long reservedEntries;

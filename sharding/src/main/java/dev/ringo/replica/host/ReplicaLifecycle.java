@@ -51,7 +51,9 @@ enum ReplicaLifecycle {
   DELETING,
   /** The actor is stopping so that its files can be quarantined. */
   QUARANTINE_STOPPING,
-  /** The files are being renamed, or made readable after an accepted loss. */
+  /**
+   * The files are being renamed, closed to be read anew, or made readable after an accepted loss.
+   */
   QUARANTINING;
 
   private Set<ReplicaLifecycle> successors() {

@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -33,7 +34,8 @@ public final class StoreHealth {
    *     replica has to be repaired; empty if it can
    * @param freeBytes bytes that the node may still write
    * @param repaired damaged locations that were repaired since the start
-   * @param damaged locations that are known to be damaged and are neither repaired nor superseded
+   * @param damaged locations that are known to be damaged and are neither repaired nor superseded,
+   *     and replicas that have failed their last check
    * @param differing entries that are intact in the replica here and in another one, but not equal
    * @param quarantined replicas that were quarantined since the start
    */
@@ -68,10 +70,13 @@ public final class StoreHealth {
   private final LongAdder differing = new LongAdder();
   private final LongAdder quarantined = new LongAdder();
 
-  /**
-   * Number of damaged locations that belong to no entry, in scrubbed files; set by the scrubber.
-   */
-  private final AtomicLong unattributedDamage = new AtomicLong();
+  /** Counts the damaged locations that scrubs have found outside of entries. */
+  private volatile LongSupplier unattributedDamage = () -> 0;
+
+  /** The chunks whose replicas have failed their last check. */
+  private final Set<ChunkId> unverified = ConcurrentHashMap.newKeySet();
+
+  private volatile Consumer<ChunkId> onUnreadable = chunk -> {};
 
   /** Messages about disk failures that keep replicas from being repaired; set by the repairer. */
   private final Map<ChunkId, String> unreadable = new ConcurrentHashMap<>();
@@ -111,8 +116,27 @@ public final class StoreHealth {
     quarantined.increment();
   }
 
-  public void unattributedDamage(long count) {
-    unattributedDamage.set(count);
+  public void countDamageWith(LongSupplier unattributed) {
+    unattributedDamage = unattributed;
+  }
+
+  /** Records whether a replica has failed its last check, and returns whether that is a change. */
+  public boolean setUnverified(ChunkId chunk, boolean hasFailed) {
+    return hasFailed ? unverified.add(chunk) : unverified.remove(chunk);
+  }
+
+  public boolean isUnverified(ChunkId chunk) {
+    return unverified.contains(chunk);
+  }
+
+  public Set<ChunkId> unverified() {
+    return Set.copyOf(unverified);
+  }
+
+  /** Sets the listener for each failed recovery of a replica. It must not block. */
+  public void onUnreadable(Consumer<ChunkId> listener) {
+    onUnreadable = listener;
+    failedRecoveries.keySet().forEach(listener);
   }
 
   /** Records the result of a replica's scrub. */
@@ -150,6 +174,7 @@ public final class StoreHealth {
     }
     unread.add(chunk);
     failedRecoveries.merge(chunk, 1, Integer::sum);
+    onUnreadable.accept(chunk);
   }
 
   public void onRecovered(ChunkId chunk) {
@@ -203,9 +228,9 @@ public final class StoreHealth {
     unreadable.remove(chunk);
   }
 
-  /** Returns the chunks whose replicas have a part that the disk cannot read. */
-  public Set<ChunkId> unreadable() {
-    return Set.copyOf(unreadable.keySet());
+  /** Whether a chunk's replica has a part that the disk cannot read. */
+  public boolean hasBadSector(ChunkId chunk) {
+    return unreadable.containsKey(chunk);
   }
 
   /** Returns a message for each replica with a damaged entry that another replica needs. */
@@ -238,7 +263,7 @@ public final class StoreHealth {
   }
 
   public Report report(Iterable<PublishedReplica> replicas) {
-    long damaged = unattributedDamage.get();
+    long damaged = unattributedDamage.getAsLong() + unverified.size();
     for (PublishedReplica replica : replicas) {
       damaged += replica.entries().damageCount();
       damaged -= replica.entries() instanceof StoredLog log ? log.damage().deadCount() : 0;

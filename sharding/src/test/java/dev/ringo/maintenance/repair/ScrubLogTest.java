@@ -41,7 +41,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void theMostOverdueReplicaIsFirst() {
+  void theMostOverdueReplicaIsFirst() throws IOException {
     ScrubLog log = log();
     log.done(ONE, NOW - 10);
     log.done(OTHER, NOW - 20);
@@ -55,7 +55,7 @@ final class ScrubLogTest {
 
   /** At its start, a node asks for the times before most replicas have been read. */
   @Test
-  void timesOfReplicasThatAreStillLoadingAreRetained() {
+  void timesOfReplicasThatAreStillLoadingAreRetained() throws IOException {
     ScrubLog before = log();
     before.done(ONE, NOW - PERIOD.toSeconds());
     before.done(OTHER, NOW);
@@ -70,15 +70,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void anUnreadableReplicaIsRetriedSooner() {
-    ScrubLog log = log();
-    log.failed(ONE, NOW);
-    assertThat(due(log, Set.of(ONE), NOW)).isEmpty();
-    assertThat(due(log, Set.of(ONE), NOW + PERIOD.toSeconds() / 7)).contains(ONE);
-  }
-
-  @Test
-  void aDamagedReplicaIsDueAfterARestartOnly() {
+  void aDamagedReplicaIsDueAfterARestartOnly() throws IOException {
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
@@ -89,7 +81,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void aReplicaThatWasDroppedIsForgotten() {
+  void aReplicaThatWasDroppedIsForgotten() throws IOException {
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
@@ -99,7 +91,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void scrubsOfNewReplicasAreStaggered() {
+  void scrubsOfNewReplicasAreStaggered() throws IOException {
     ScrubLog log = log();
     Set<ChunkId> replicas = new HashSet<>();
     for (int number = 0; number < 100; number++) {
@@ -138,7 +130,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void overdueReplicasAreSpacedOutUnlessTheyAreDamaged() {
+  void overdueReplicasAreSpacedOutUnlessTheyAreDamaged() throws IOException {
     ScrubLog log = log();
     log.done(ONE, NOW - 2 * PERIOD.toSeconds());
     assertThat(log.due(any -> true, NOW, NOW + 59)).isEmpty();

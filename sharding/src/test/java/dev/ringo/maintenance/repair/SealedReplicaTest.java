@@ -32,7 +32,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -231,21 +230,19 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   }
 
   /** Scrubs the replica, and returns the number of bytes that were read. */
-  private long scrub(Map<ChunkId, PublishedReplica> replicas) {
+  private long scrub(Map<ChunkId, PublishedReplica> replicas) throws IOException {
     ReplicaScrub.Resources resources =
         new ReplicaScrub.Resources(
             Standalone.of(testKit.system()).member().system(),
             Standalone.of(testKit.system()).member().rpc(),
-            Standalone.of(testKit.system()).member().catalog(),
+            chunk -> List.of(),
             Standalone.of(testKit.system()).health(),
             replicas,
             Optional.empty(),
             1_000_000,
             new LongAdder(),
-            new ScrubHashes(1, chunk -> {}),
-            new HashMap<>(),
-            checked -> {});
-    new ReplicaScrub(publishedReplica(), resources, false).run();
+            new ScrubHashes(1, chunk -> {}));
+    new ReplicaScrub(publishedReplica(), resources, false).run(() -> {});
     return resources.bytes().sum();
   }
 

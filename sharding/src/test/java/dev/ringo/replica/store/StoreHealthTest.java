@@ -44,7 +44,7 @@ final class StoreHealthTest extends ReplicaOnDisk {
     assertThat(health.report(List.of()).diskError()).isEmpty();
     health.unreadable(CHUNK.id(), "entry 3 cannot be read");
     assertThat(health.report(List.of()).diskError()).contains("entry 3 cannot be read");
-    assertThat(health.unreadable()).containsExactly(CHUNK.id());
+    assertThat(health.hasBadSector(CHUNK.id())).isTrue();
     health.markIntact(CHUNK.id());
     assertThat(health.report(List.of()).diskError()).isEmpty();
   }
