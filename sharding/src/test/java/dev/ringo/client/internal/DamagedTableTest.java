@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a table whose only replica is intact in memory. */
@@ -36,7 +37,7 @@ final class DamagedTableTest {
   private static final String VALUE = "a value of a table";
 
   @Test
-  void theyAreRewrittenBeforeTheNextStartNeedsThem(@TempDir Path root) throws Exception {
+  void theyAreRewrittenBeforeTheNextStartNeedsThem(@TempDir Path root) throws Throwable {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
@@ -61,6 +62,18 @@ final class DamagedTableTest {
             .ignoreExceptions()
             .until(() -> fileWithValue(node.path()) != null);
       }
+      List<ThrowingConsumer<Path>> losses =
+          List.of(
+              snapshot -> Files.delete(snapshot),
+              snapshot -> Files.write(snapshot, new byte[0]),
+              snapshot -> Files.write(snapshot.resolveSibling("data"), new byte[0]),
+              snapshot -> Files.move(snapshot.getParent(), root.resolve("removed")));
+      for (ThrowingConsumer<Path> loss : losses) {
+        awaitScrub(client);
+        loss.accept(fileWithValue(node.path()));
+        awaitScrub(client);
+        assertThat(fileWithValue(node.path()).resolveSibling("data")).isNotEmptyFile();
+      }
       await(FileJournal.clearCommitLog(cluster.system(1)));
       cluster.crash(1);
       cluster.join(node);
@@ -72,6 +85,20 @@ final class DamagedTableTest {
       cluster.join(second);
       checkLoweredCount(client, Map.of(node.node(), node.path(), second.node(), second.path()));
     }
+  }
+
+  /** Scrubs, and waits until no damage is left. */
+  private static void awaitScrub(RingoClient client) {
+    client.scrub();
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                await(client.scrubStatus(AWAIT_TIMEOUT))
+                    .get(0)
+                    .report()
+                    .filter(it -> it.left() == 0 && it.disk().damaged() == 0)
+                    .isPresent());
   }
 
   /** Both files are damaged, so the surplus replica has to wait until the other is rewritten. */

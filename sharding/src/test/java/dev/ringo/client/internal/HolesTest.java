@@ -179,6 +179,29 @@ final class HolesTest {
     awaitNamed();
   }
 
+  /** The large value is the last copy. */
+  @Test
+  void anOnlyCopyWithoutItsDataFileIsReportedAndKeepsItsBlobs() throws Exception {
+    join();
+    fill(1);
+    Files.delete(data(0));
+
+    cluster.client(0).scrub();
+
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              assertThat(await(cluster.client(0).health(AWAIT_TIMEOUT)).missing()).isEqualTo(1);
+              assertThat(await(cluster.client(0).scrubStatus(AWAIT_TIMEOUT)).get(0).report())
+                  .hasValueSatisfying(
+                      it ->
+                          assertThat(List.<Number>of(it.left(), it.disk().damaged()))
+                              .containsExactly(0, 1L));
+            });
+    assertThat(BlobFiles.blobsIn(data(0).getParent())).hasSize(1);
+  }
+
   private void join() throws IOException {
     nodes.add(NodeDirectory.create(root, NodeId.random()));
     cluster.join(nodes.get(nodes.size() - 1));
