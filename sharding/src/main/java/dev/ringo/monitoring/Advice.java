@@ -2,9 +2,9 @@ package dev.ringo.monitoring;
 
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.ring.NodeName;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
@@ -38,7 +38,6 @@ public record Advice(String works, String todo, String command, String page) {
 
   static final Advice JOBS =
       new Advice(
-          ALL,
           "Remove the cause that this command shows. The job then continues by itself.",
           "./ringo jobs",
           "operations/jobs");
@@ -82,21 +81,19 @@ public record Advice(String works, String todo, String command, String page) {
 
   /** Says what works despite all problems, not only the one that this advice solves. */
   Advice limitedBy(ClusterHealth health) {
-    return new Advice(impactOf(health).orElse(works), todo, command, page);
+    return new Advice(impactOf(health), todo, command, page);
   }
 
-  private static Optional<String> impactOf(ClusterHealth health) {
+  private static String impactOf(ClusterHealth health) {
     boolean isOffline = health.unavailable() + health.missing() > 0;
     if (health.metadata().isInMinority()) {
-      return Optional.of(
-          "Nothing can be written through this node. It returns the values that it holds.");
+      return "Nothing can be written through this node. It returns the values that it holds.";
     } else if (health.nodes() == 0) {
-      return Optional.of("Nothing can be read or written.");
+      return "Nothing can be read or written.";
     } else if (isOffline && health.unavailable() == health.chunks()) {
-      return Optional.of(
-          "Nothing can be written. A get with read=any returns the data on the reachable nodes.");
+      return "Nothing can be written. A get with read=any returns the data on the reachable nodes.";
     }
-    StringJoiner limits = new StringJoiner(" ", "", " Everything else works.").setEmptyValue("");
+    StringJoiner limits = new StringJoiner(" ", "", " Everything else works.").setEmptyValue(ALL);
     if (isOffline || !health.truncated().isEmpty()) {
       limits.add("Requests that need an offline chunk fail.");
     }
@@ -111,13 +108,19 @@ public record Advice(String works, String todo, String command, String page) {
     } else if (!health.readOnlyNodes().isEmpty()) {
       limits.add("Puts can fail, unless they go through and to other nodes.");
     }
+    if (health.unhealthyJobs().stream()
+        .flatMap(it -> it.job().problems().stream())
+        .anyMatch(problem -> problem.remedy().isPresent())) {
+      limits.add(
+          "Requests that need an inaccessible file fail, unless another node has a replica.");
+    }
     if (health.certificate().filter(CertificateExpiry::hasPassed).isPresent()) {
       limits.add("No new connection reaches a node whose certificate has expired.");
     }
     if (!health.metadata().diverged().isEmpty()) {
       limits.add("Reads lack what was written to the other history.");
     }
-    return Optional.of(limits.toString()).filter(it -> !it.isEmpty());
+    return limits.toString();
   }
 
   /**
@@ -134,6 +137,15 @@ public record Advice(String works, String todo, String command, String page) {
     }
     String program = environment.getOrDefault("RINGO_PROGRAM", "./ringo");
     return new Advice(works, todo, command.replace("./ringo", program), page);
+  }
+
+  static Advice grantAccess(NodeName node, String command) {
+    return new Advice(
+        "The node "
+            + node
+            + " lacks permission for some of its files, which may be intact. Run this as root on its machine.",
+        command,
+        "operations/jobs");
   }
 
   static Advice moreNodes(ClusterHealth health) {

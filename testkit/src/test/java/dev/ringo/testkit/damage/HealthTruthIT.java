@@ -206,7 +206,7 @@ final class HealthTruthIT {
       List<String> settings = new ArrayList<>(SETTINGS);
       settings.add("ringo.store.zone=z" + node);
       if (node == WATCHFUL) {
-        // TMP settings.add("ringo.scrub.file-check-period=2s");
+        settings.add("ringo.scrub.file-check-period=2s");
       }
       NodeId id = NodeId.parse("%016x%016x".formatted(random.nextLong(), random.nextLong()));
       nodes.add(id, settings);
@@ -362,7 +362,7 @@ final class HealthTruthIT {
       } else {
         System.out.println(health.path("summary").asText() + " " + todo + " " + command);
         if (command.contains("chown")) {
-          assertThat(health.path("summary").asText()).containsIgnoringCase("permission");
+          assertThat(todo).contains("permission");
         }
         execute(command);
         actions.add(command.contains("chown") ? "chown" : command);
