@@ -327,6 +327,24 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/repair/{domain}:
+    post:
+      summary: Repairs the large value of the entry at a position from the body, which must have the same content
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/from'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: All reachable in-sync replicas have stored the value
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/retention/{domain}:
     get:
       summary: Returns the retention policy of a domain

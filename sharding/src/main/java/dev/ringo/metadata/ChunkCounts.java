@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePSet;
@@ -252,6 +253,18 @@ public final class ChunkCounts {
           }
         });
     return Map.copyOf(selected);
+  }
+
+  /** Returns, by internal name, the number of chunks whose placement passes a test. */
+  public synchronized Map<DomainName, Long> count(Predicate<Placement> test) {
+    Map<DomainName, Long> counts = new HashMap<>();
+    groups.forEach(
+        (placement, group) -> {
+          if (test.test(placement)) {
+            group.byDomain.forEach((domain, chunks) -> addTo(counts, domain, chunks));
+          }
+        });
+    return counts;
   }
 
   /** Returns, by internal name, how many listed chunks have no state, as after a recovery. */

@@ -37,7 +37,7 @@ public record ChunkAvailability(
   /**
    * The totals over the chunks of all domains and tables. See {@link ClusterHealth} for the counts.
    *
-   * @param offline the first chunk of each domain or table with a missing or unavailable one
+   * @param offline the domains and tables with a missing or unavailable chunk
    * @param awaited the absent stores that those chunks wait for
    */
   public record Totals(
@@ -47,8 +47,15 @@ public record ChunkAvailability(
       long incomplete,
       long unavailable,
       long lone,
-      List<ChunkInfo> offline,
+      List<Offline> offline,
       List<StoreId> awaited) {}
+
+  /**
+   * The offline chunks of the domain or table with a first chunk.
+   *
+   * @param undecodable those of them that are coded and have a replica, but too few fragments
+   */
+  public record Offline(ChunkInfo first, long chunks, long undecodable) {}
 
   /**
    * The condition of a chunk.
@@ -62,12 +69,14 @@ public record ChunkAvailability(
       List<StoreId> awaited,
       int target,
       boolean isOffline,
+      boolean isUndecodable,
       boolean isIncomplete) {}
 
   /** Numbers of chunks. Adding a negative number takes chunks back. */
   private static final class Sums {
     final Map<Integer, Long> targets = new HashMap<>();
     final Map<DomainName, Long> offline = new HashMap<>();
+    final Map<DomainName, Long> undecodable = new HashMap<>();
     final Map<StoreId, Long> awaited = new HashMap<>();
     long present;
     long missing;
@@ -104,7 +113,12 @@ public record ChunkAvailability(
           lone,
           keysOf(offline)
               .sorted(Comparator.comparing(name -> name.baseName().latin1()))
-              .map(name -> domains.find(name).orElseThrow().first())
+              .map(
+                  name ->
+                      new Offline(
+                          domains.find(name).orElseThrow().first(),
+                          offline.get(name),
+                          undecodable.getOrDefault(name, 0L)))
               .toList(),
           keysOf(awaited).sorted().toList());
     }
@@ -158,6 +172,9 @@ public record ChunkAvailability(
                 return condition.isOffline;
               })
           .forEach(sums::addOffline);
+      if (sums.unavailable > 0) {
+        sums.undecodable.putAll(counts.count(it -> judge(it, Optional.empty()).isUndecodable));
+      }
     }
     stores.values().stream()
         .flatMap(report -> report.keySet().stream())
@@ -176,6 +193,9 @@ public record ChunkAvailability(
     sums.add(actual, 1);
     if (actual.isOffline != assumed.isOffline) {
       sums.addOffline(domain.name(), actual.isOffline ? 1 : -1);
+    }
+    if (actual.isUndecodable != assumed.isUndecodable) {
+      sums.undecodable.merge(domain.name(), actual.isUndecodable ? 1L : -1L, Long::sum);
     }
   }
 
@@ -285,6 +305,7 @@ public record ChunkAvailability(
         awaited,
         target,
         isOffline,
+        isOffline && placement.k() > 1 && !survivors.isEmpty(),
         placement.copies(verified) < target || verified.size() < listed.size());
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  *
  * @param domains the domains with an offline chunk; the first 100 by name
  * @param tables likewise
+ * @param offline the numbers of offline chunks, for all domains and tables that have any
  * @param awaited the absent stores that offline chunks wait for
  * @param forgotten the names of the forgotten nodes
  * @param forgetVersion changes whenever a node is forgotten; 0 before
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 public record Outage(
     List<DomainName> domains,
     List<DomainName> tables,
+    List<ChunkAvailability.Offline> offline,
     List<AwaitedStore> awaited,
     List<String> forgotten,
     long forgetVersion,
@@ -35,10 +37,10 @@ public record Outage(
 
   public static final Outage NONE =
       new Outage(
-          List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of(),
+          List.of(), List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of(),
           List.of());
 
-  private static final int MAX_NAMED = 100;
+  public static final int MAX_NAMED = 100;
 
   /**
    * A store, and the name of its node.
@@ -60,6 +62,7 @@ public record Outage(
     return new Outage(
         offline(chunks, false),
         offline(chunks, true),
+        chunks.offline(),
         chunks.awaited().stream()
             .map(
                 it ->
@@ -81,6 +84,7 @@ public record Outage(
 
   private static List<DomainName> offline(ChunkAvailability.Totals chunks, boolean isTable) {
     return chunks.offline().stream()
+        .map(ChunkAvailability.Offline::first)
         .filter(it -> it.isTable() == isTable)
         .map(it -> it.domain().baseName())
         .limit(MAX_NAMED)
@@ -89,6 +93,11 @@ public record Outage(
 
   private static List<String> sorted(Stream<?> names) {
     return names.map(Object::toString).distinct().sorted().toList();
+  }
+
+  /** Returns the number of coded chunks that have a replica, but too few fragments. */
+  public long undecodable() {
+    return offline.stream().mapToLong(ChunkAvailability.Offline::undecodable).sum();
   }
 
   /** Returns the names of the nodes to bring back, with their old disks. */

@@ -139,11 +139,12 @@ public final class MissingBlobs {
    */
   private boolean isAdmitted(BlobRef value, boolean isExempt, long now) {
     ReplicationThrottle throttle = blobs.orElseThrow().throttle();
+    long bytes = blobs.orElseThrow().storedBytes(chunk, value);
     if (admitted.contains(value.name())) {
       return true;
     } else if (isExempt) {
-      throttle.record(value.length(), now);
-    } else if (throttle.tryReserve(value.length(), now).isEmpty()) {
+      throttle.record(bytes, now);
+    } else if (throttle.tryReserve(bytes, now).isEmpty()) {
       throttle.steps().increment();
       return false;
     }

@@ -9,6 +9,7 @@ import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.monitoring.ChunkAvailability.Offline;
 import dev.ringo.monitoring.ChunkAvailability.Totals;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.Discrepancy.Kind;
@@ -110,7 +111,9 @@ final class ChunkAvailabilityTest {
   void anOfflineChunkAwaitsItsInSyncReplicas() {
     list(List.of(X), Y, Z);
     Totals totals = with(Z).totals(counts());
-    assertThat(totals).isEqualTo(new Totals(3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId())));
+    assertThat(totals)
+        .isEqualTo(
+            new Totals(3, 1, 0, 1, 1, 0, List.of(new Offline(INFO, 1, 0)), List.of(X.storeId())));
     Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
     assertThat(outage.storesOf(outage.awaitedNodes().get(0)))
         .as("an unregistered store can be forgotten")
@@ -173,6 +176,11 @@ final class ChunkAvailabilityTest {
     assertThat(with(X, Y, Z, all.get(5)).totals(counts()).unavailable()).isZero();
     assertThat(with(X, Y, Z).totals(counts()).unavailable()).isOne();
     assertThat(with(X, Y, Z).acceptLoss(image, INFO.domain())).isEmpty();
+    assertThat(with(X, Y, Z).totals(counts()).offline()).containsExactly(new Offline(INFO, 1, 1));
+    report(X, Kind.MISSING);
+    assertThat(with(X, Y, Z, all.get(5)).totals(counts()).offline())
+        .as("a running node has lost its fragments")
+        .containsExactly(new Offline(INFO, 1, 1));
   }
 
   @Test
@@ -182,7 +190,7 @@ final class ChunkAvailabilityTest {
     assertThat(with(Y).acceptLoss(image, INFO.domain())).isEmpty();
     apply(new DomainRecord.AddChunk(INFO.at(2)));
     assertThat(with(X).totals(counts()).missing()).isEqualTo(2);
-    assertThat(with(X).totals(counts()).offline()).containsExactly(INFO);
+    assertThat(with(X).totals(counts()).offline()).containsExactly(new Offline(INFO, 2, 0));
   }
 
   @ParameterizedTest

@@ -228,6 +228,7 @@ final class ClusterHealthTest {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             0,
             List.of(),
             List.of(),
@@ -412,6 +413,7 @@ final class ClusterHealthTest {
     String gone = "ringo-%032x@h".formatted(9);
     Outage outage =
         new Outage(
+            List.of(),
             List.of(),
             List.of(),
             List.of(new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), gone, false)),

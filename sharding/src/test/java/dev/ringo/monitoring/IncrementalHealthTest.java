@@ -9,6 +9,7 @@ import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.monitoring.ChunkAvailability.Offline;
 import dev.ringo.monitoring.ChunkAvailability.Totals;
 import dev.ringo.monitoring.Discrepancy.Kind;
 import dev.ringo.replication.ChunkInfo;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,7 +204,16 @@ final class IncrementalHealthTest {
         all.stream().mapToLong(Totals::incomplete).sum(),
         all.stream().mapToLong(Totals::unavailable).sum(),
         all.stream().mapToLong(Totals::lone).sum(),
-        all.stream().flatMap(it -> it.offline().stream()).distinct().toList(),
+        List.copyOf(
+            all.stream()
+                .flatMap(it -> it.offline().stream())
+                .collect(
+                    Collectors.toMap(
+                        Offline::first,
+                        it -> it,
+                        (a, b) -> new Offline(a.first(), a.chunks() + b.chunks(), 0),
+                        LinkedHashMap::new))
+                .values()),
         all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList());
   }
 
@@ -235,13 +246,14 @@ final class IncrementalHealthTest {
       }
     }
     if (readable == 0) {
-      return new Totals(0, 0, 1, 0, 0, 0, List.of(domain.first()), awaited);
+      return new Totals(0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 0)), awaited);
     }
     int target = domain.replicaCount();
     int incomplete = verified < Math.max(target, state.replicas().size()) ? 1 : 0;
     int lone = (complete == 1 && target > 1) ? 1 : 0;
     return complete > 0 || mayElect
         ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of())
-        : new Totals(target, 1, 0, incomplete, 1, lone, List.of(domain.first()), awaited);
+        : new Totals(
+            target, 1, 0, incomplete, 1, lone, List.of(new Offline(domain.first(), 1, 0)), awaited);
   }
 }

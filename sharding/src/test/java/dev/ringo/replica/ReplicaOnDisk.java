@@ -10,6 +10,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.format.coding.Slot;
+import dev.ringo.format.file.FileAccess;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.Replica.ClaimReply;
@@ -80,6 +82,9 @@ public abstract class ReplicaOnDisk {
   public StorageLimit limit;
   public TestProbe<BlobHost.Command> valueHost;
 
+  /** Present if the replica stores fragments. */
+  public volatile Optional<Slot> slot = Optional.empty();
+
   public final FakeMetadata metadata = new FakeMetadata();
   private final Set<Map.Entry<ChunkId, ReplicaId>> created = new HashSet<>();
 
@@ -91,7 +96,7 @@ public abstract class ReplicaOnDisk {
     published = replicas;
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
     active = ConcurrentHashMap.newKeySet();
-    files = new BlobFiles(directory);
+    files = new BlobFiles(directory, new FileAccess(), 0, chunk -> slot);
     valueHost = testKit.createTestProbe();
     Optional<LocalBlobs> values =
         Optional.of(new LocalBlobs(files, valueHost.ref(), new ReplicationThrottle(0, 0)));

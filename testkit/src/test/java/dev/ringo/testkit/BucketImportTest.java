@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.http.s3.api.ImportHeaders;
 import dev.ringo.node.Main;
+import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -16,6 +19,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -68,7 +73,7 @@ final class BucketImportTest {
 
   @BeforeAll
   static void start() {
-    cluster = RingoCluster.start(1);
+    cluster = RingoCluster.startOnDisk(1);
     CREDENTIALS.forEach(it -> System.setProperty(it, "any"));
   }
 
@@ -216,6 +221,23 @@ final class BucketImportTest {
     } finally {
       System.setErr(before);
     }
+  }
+
+  @Test
+  void aCopyThatRingoCannotReadIsNotCountedAndIsCopiedAgain() throws IOException {
+    String value = "large ".repeat(50_000);
+    ok("PUT", from + "/k", value);
+    importExitsWith(0);
+    Path replica = ChunkFile.of(cluster.node(0).directory().orElseThrow(), DomainName.of(to), 0);
+    for (File blob : replica.toFile().listFiles((in, name) -> name.startsWith("value-"))) {
+      Files.delete(blob.toPath());
+    }
+
+    importExitsWith(0, "--no-read-back");
+    assertThat(importExitsWith(1)).contains("cannot read its copy", "--delete");
+    importExitsWith(0, "--delete");
+
+    assertThat(get(to + "/k")).isEqualTo(value);
   }
 
   @Test

@@ -424,16 +424,21 @@ final class ErasureCodingIT {
     return Services.of(cluster.system(via)).member();
   }
 
-  @Test
-  @Order(9)
-  void aZoneMayFailAndAThirdNodeOnlyUntilItReturns() {
+  /** Returns a node outside the last zone, and no voter if there is such a node. */
+  private int thirdNode() {
     List<Integer> voters =
         member().log().status().orElseThrow().voters().voters().stream()
             .map(
                 it ->
                     cluster.indexOf(member().view().image().find(it).orElseThrow().store().node()))
             .toList();
-    int third = IntStream.range(0, 4).filter(it -> !voters.contains(it)).findAny().orElse(0);
+    return IntStream.range(0, 4).filter(it -> !voters.contains(it)).findAny().orElse(0);
+  }
+
+  @Test
+  @Order(9)
+  void aZoneMayFailAndAThirdNodeOnlyUntilItReturns() {
+    int third = thirdNode();
     via = third == 1 ? 0 : 1;
     cluster.crash(4);
     cluster.crash(5);
@@ -489,8 +494,98 @@ final class ErasureCodingIT {
     assertAllReadable();
   }
 
+  private void assertUnreadable(String path) {
+    await("a refused get").until(() -> text("GET", path).startsWith("503"));
+  }
+
   @Test
   @Order(12)
+  void aRestoreRepairsAnObjectWithTooFewFragments() throws IOException {
+    for (Path file : filesOf(objects.get("large7")).subList(0, 3)) {
+      Files.delete(file);
+    }
+    assertUnreadable("/mon/s3/photos/large7");
+    assertThat(text("POST", "/mon/repair/photos?from=0:1")).startsWith("400");
+    assertThat(send("POST", "/mon/repair/photos?from=0:3", new byte[600_000]).statusCode())
+        .as("other content")
+        .isEqualTo(400);
+
+    assertThat(ringo("restore", scratch.resolve("backup"), "photos")).isZero();
+
+    assertThat(send("GET", "/mon/s3/photos/large7", new byte[0]).body())
+        .isEqualTo(objects.get("large7"));
+    awaitOneFragmentPerSlot();
+    cluster.awaitHealthy();
+  }
+
+  @Test
+  @Order(13)
+  void anImportStoresAnUnreadableFileAgain() throws IOException {
+    byte[] value = new byte[300_000];
+    new Random(1).nextBytes(value);
+    Path directory = Files.createDirectory(scratch.resolve("files"));
+    Files.write(directory.resolve("file"), value);
+    assertThat(text("PUT", "/mon/s3/files")).startsWith("200");
+    assertThat(ringo("import", "files", directory)).isZero();
+    cluster.awaitHealthy();
+    for (Path file : filesOf(value)) {
+      Files.delete(file);
+    }
+    assertUnreadable("/mon/s3/files/file");
+
+    assertThat(ringo("import", "files", directory)).isZero();
+
+    assertThat(send("GET", "/mon/s3/files/file", new byte[0]).body()).isEqualTo(value);
+    assertThat(text("DELETE", "/mon/data/files")).startsWith("200");
+    await("the deletion").until(() -> filesOf(value), List::isEmpty);
+  }
+
+  @Test
+  @Order(14)
+  void forgetWarnsOfTooFewFragmentsAndSalvageSuppliesThem() {
+    int third = thirdNode();
+    via = third == 1 ? 0 : 1;
+    cluster.crash(7);
+    cluster.crash(8);
+    await("a majority without the third").until(() -> member().view().missing().size() == 2);
+    cluster.crash(third);
+    await("the forecast")
+        .untilAsserted(
+            () ->
+                assertThat(text("GET", "/mon/ring/health"))
+                    .contains("all their large objects become unreadable: 2", "\"undecodable\":2")
+                    .contains("and those of all running nodes")
+                    .doesNotContain("missing their latest values"));
+    await("three missing nodes").until(() -> member().view().missing().size() == 3);
+    assertThat(
+            cluster
+                .client(via)
+                .forget(member().view().missing(), TIMEOUT)
+                .toCompletableFuture()
+                .join())
+        .isTrue();
+    List<Object> salvage = new ArrayList<>(List.of("salvage", "--only", "photos"));
+    salvage.addAll(directories());
+    assertThat(ringo(salvage.toArray())).as("three directories").isOne();
+    salvage.add(cluster.node(third).directory().orElseThrow());
+
+    assertThat(ringo(salvage.toArray())).isZero();
+
+    objects.forEach(
+        (key, value) ->
+            assertThat(send("GET", "/mon/s3/photos/" + key, new byte[0]).body()).isEqualTo(value));
+    Stream.of(third, 7, 8).forEach(node -> cluster.add(settingsOf(node)));
+    cluster.awaitHealthy();
+    assertThat(large())
+        .allSatisfy(
+            value ->
+                assertThat(filesOf(value))
+                    .filteredOn(it -> it.toString().matches(".*4\\+2\\.\\d"))
+                    .hasSize(SLOTS));
+  }
+
+  @Test
+  @Order(15)
   void theDeletionOfTheBucketFreesAllFragments() {
     assertThat(text("DELETE", "/mon/data/photos")).startsWith("200");
     await("the deletion").until(() -> large().stream().allMatch(it -> filesOf(it).isEmpty()));

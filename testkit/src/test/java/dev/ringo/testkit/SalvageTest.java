@@ -216,6 +216,20 @@ final class SalvageTest {
                     == 0);
   }
 
+  /** Flips a byte in the last block of each large value, of which a node has the only replica. */
+  private void damageLargeValues() throws IOException {
+    List<Path> blobs;
+    try (Stream<Path> files = Files.walk(directory(via))) {
+      blobs = files.filter(it -> it.getFileName().toString().startsWith("value-")).toList();
+    }
+    assertThat(blobs).as("a value and two parts").hasSize(3);
+    for (Path blob : blobs) {
+      byte[] bytes = Files.readAllBytes(blob);
+      bytes[bytes.length - 1] ^= 1;
+      Files.write(blob, bytes);
+    }
+  }
+
   private int salvage(Object... options) {
     String[] arguments =
         Stream.concat(
@@ -271,7 +285,10 @@ final class SalvageTest {
     }
     List<String> files = fingerprint(lost);
 
-    for (int run = 0; run < 2; run++) {
+    for (int run = 0; run < 3; run++) {
+      if (run == 2) {
+        damageLargeValues();
+      }
       assertThat(salvage(lost)).isEqualTo(ExitCode.CONFLICT);
       assertThat(entries("events"))
           .containsExactly(

@@ -33,6 +33,7 @@ public enum Route {
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),
   CODING("/mon/coding/<domain>", GET, HEAD, POST),
+  REPAIR("/mon/repair/<domain>", POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
   /** The S3 operations, each of which checks its own permission. */
@@ -108,6 +109,8 @@ public enum Route {
       return REPLICA_COUNT;
     } else if (isNamed(path, Call.CODING) && !hasMore(path, Call.CODING)) {
       return CODING;
+    } else if (isNamed(path, Call.REPAIR) && !hasMore(path, Call.REPAIR)) {
+      return REPAIR;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
@@ -173,6 +176,7 @@ public enum Route {
           RETENTION,
           REPLICA_COUNT,
           CODING,
+          REPAIR,
           STATE,
           PROOF,
           ERASURES,
@@ -196,7 +200,7 @@ public enum Route {
   /** Whether requests read or write values, rather than monitor or administer the cluster. */
   public boolean isForData() {
     return switch (this) {
-      case DOMAIN, VALUES, VERSIONS, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
+      case DOMAIN, VALUES, VERSIONS, REPAIR, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
       default -> false;
     };
   }
@@ -221,6 +225,7 @@ public enum Route {
       case RETENTION -> ofName(call, Call.RETENTION, ADMIN);
       case REPLICA_COUNT -> ofName(call, Call.REPLICA_COUNT, ADMIN);
       case CODING -> ofName(call, Call.CODING, ADMIN);
+      case REPAIR -> ofName(call, Call.REPAIR, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

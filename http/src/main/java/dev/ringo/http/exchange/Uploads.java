@@ -199,6 +199,11 @@ public final class Uploads {
         request, context.bodies().timeout(), Charge.to(context.budgets().uploads()));
   }
 
+  /** Returns the threads for work on received blobs. */
+  public Executor disk() {
+    return disk;
+  }
+
   /** Deletes a received blob that will not be stored. Does not block. */
   public void discard(SpooledBlob file) {
     disk.execute(file::delete);

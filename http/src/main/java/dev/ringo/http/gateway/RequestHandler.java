@@ -214,6 +214,7 @@ final class RequestHandler implements PortHandler {
     TokenShares.Handlers own = shares.of(call.caller().name());
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES, VERSIONS -> own.domains().of(call);
+      case REPAIR -> own.domains().repair(call);
       case TABLE, ENTRY -> own.tables().of(call);
       case S3 -> bridge.of(call);
       case RETENTION -> retention.of(call);

@@ -42,9 +42,14 @@ final class RemovalSafety {
   static List<String> risksOfForgetting(ClusterHealth health, List<DomainName> tables) {
     List<String> risks = new ArrayList<>();
     addChunks(risks, health.missing(), "cannot be read, as none of their replicas is left");
+    long undecodable = health.outage().undecodable();
     addChunks(
         risks,
-        health.unavailable(),
+        undecodable,
+        "are erasure-coded and keep too few fragments, so that all their large objects become unreadable");
+    addChunks(
+        risks,
+        health.unavailable() - undecodable,
         "may be missing their latest values, as their in-sync replicas are lost");
     if (!tables.isEmpty()) {
       risks.add(
@@ -53,6 +58,12 @@ final class RemovalSafety {
               .collect(Collectors.joining(", ", "tables that may lose their last writes: ", "")));
     }
 
+    if (!health.outage().awaited().isEmpty()) {
+      risks.add(
+          "for 'ringo salvage', keep the directories of "
+              + String.join(", ", health.outage().awaitedNodes())
+              + (undecodable > 0 ? ", and those of all running nodes" : ""));
+    }
     if (risks.isEmpty()) {
       uncertainty(health).ifPresent(risks::add);
     }

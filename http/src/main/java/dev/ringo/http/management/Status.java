@@ -300,6 +300,14 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
     return new HealthReply.Losses(
         readable(tables, caller),
         readable(outage.domains(), caller),
+        outage.offline().stream()
+            .filter(it -> caller.mayRead(it.first().domain().baseName()))
+            .limit(Outage.MAX_NAMED)
+            .map(
+                it ->
+                    new HealthReply.OfflineChunks(
+                        it.first().domain().baseName().toString(), it.chunks(), it.undecodable()))
+            .toList(),
         outage.awaitedNodes(),
         outage.forgotten(),
         outage.criticalZones(),

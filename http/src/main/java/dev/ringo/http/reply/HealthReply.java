@@ -60,11 +60,15 @@ public record HealthReply(
   public record Losses(
       List<String> unavailableTables,
       List<String> unavailableDomains,
+      List<OfflineChunks> offlineChunks,
       List<String> awaitedNodes,
       List<String> forgottenNodes,
       List<String> criticalZones,
       Optional<String> forgetVersion,
       Optional<Forecast> forget) {}
+
+  /** The offline chunks of a domain or table, and how many of them have too few fragments. */
+  public record OfflineChunks(String name, long chunks, long undecodable) {}
 
   /** The nodes that can be forgotten, and what that may lose. */
   public record Forecast(List<String> nodes, List<String> risks) {}

@@ -141,6 +141,7 @@ final class StatusTest {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             0,
             List.of(),
             List.of(),

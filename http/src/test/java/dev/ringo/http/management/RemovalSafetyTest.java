@@ -103,6 +103,7 @@ final class RemovalSafetyTest {
             List.of(DomainName.of("prices")),
             List.of(),
             List.of(),
+            List.of(),
             0,
             List.of(),
             List.of(),

@@ -227,6 +227,11 @@ public final class BlobFiles {
     return !pathsOf(chunk, name).stream().filter(it -> !isPart(it)).allMatch(Files::notExists);
   }
 
+  /** Whether a chunk has a complete file with the whole blob, or this node has received one. */
+  public boolean hasWhole(ChunkId chunk, String name) {
+    return fileOf(chunk, name).toFile().exists() || incoming(name).toFile().exists();
+  }
+
   private static boolean isPart(Path file) {
     return file.toString().endsWith(PART);
   }

@@ -71,9 +71,12 @@ final class DomainRestore {
     this.path = Paths.DOMAINS + "/" + path;
   }
 
-  /** Restores the domain, and returns the number of entries that were missing. */
+  /** Restores the domain, and returns the number of entries that were missing or unreadable. */
   long run() throws IOException {
     boolean isNew = retries.retry(() -> create(gateway, path + part.options().createQuery()));
+    // First, because the checks below read values.
+    long repaired =
+        isNew ? 0 : new DomainRepair(new StoredValues(gateway, name)).run(archive, part.pieces());
     long begin = isNew ? 0 : stored();
     if (begin > 0 && entriesIn(replicas()) < begin) {
       requireNoGap(begin);
@@ -104,7 +107,7 @@ final class DomainRestore {
           if (part.policy().objectLock() && name.equals(part.path())) {
             gateway.post(Paths.RETENTION + name + "?object-lock=true").text();
           }
-          return restored;
+          return restored + repaired;
         } catch (CommandFailure e) {
           retries.backOff(e);
           done = stored();

@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
 /**
  * Restores the entries that a domain lacks, in order and with their ids. An entry is appended only
  * if it continues its key's history in the cluster. So it never hides a later write, and a removed
- * version stays removed, because compaction keeps the entry that ended it.
+ * version stays removed, because compaction keeps the entry that ended it. Large values that the
+ * domain has are read back, and repaired if that fails.
  */
 final class DomainSalvage {
 
@@ -74,6 +75,7 @@ final class DomainSalvage {
   private final Target target;
   private final SalvageSource source;
   private final StoredIds stored;
+  private final StoredValues values;
   private final Collection<List<Replica>> chunks;
   private final SalvageReport report;
 
@@ -99,6 +101,7 @@ final class DomainSalvage {
     this.target = target;
     this.source = source;
     this.stored = stored;
+    this.values = new StoredValues(gateway, target.name());
     this.chunks = chunks;
     this.report = report;
   }
@@ -166,7 +169,7 @@ final class DomainSalvage {
    * what has changed.
    */
   private void importBatch(ChunkInfo chunk, List<Entry> batch) throws IOException {
-    List<Entry> missing = selectMissing(batch);
+    List<Entry> missing = selectMissing(chunk, batch);
     if (missing.isEmpty()) {
       return;
     }
@@ -186,7 +189,7 @@ final class DomainSalvage {
     }
     for (Retries retries = new Retries(); ; ) {
       stored.refresh((key, id) -> {});
-      missing = selectMissing(missing);
+      missing = selectMissing(chunk, missing);
       try {
         send(missing, blob);
         break;
@@ -195,6 +198,10 @@ final class DomainSalvage {
       }
     }
     onImported(missing);
+    // Its parts may be in chunks that the directories lack.
+    if (isManifest(last) && missing.contains(last) && hasUnreadablePart(last, blob)) {
+      report.add(Outcome.DAMAGED, last.key());
+    }
     if (lacksFragments && !isEndedInSource(last)) {
       onTooFewFragments(last);
     }
@@ -218,22 +225,44 @@ final class DomainSalvage {
       throws IOException {
     Set<EntryId> inBatch =
         batch.stream().map(it -> describe(it).origin()).collect(Collectors.toSet());
-    try (InputStream value = open(manifest, blob)) {
-      for (PartList.Item part : PartList.decode(value.readAllBytes()).items()) {
-        if (!inBatch.contains(part.origin()) && !stored.contains(manifest.key(), part.origin())) {
-          return true;
+    for (PartList.Item part : partsOf(manifest, blob)) {
+      if (!inBatch.contains(part.origin()) && !stored.contains(manifest.key(), part.origin())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a multipart object is live, and the cluster cannot return one of its parts. */
+  private boolean hasUnreadablePart(Entry manifest, Optional<StoredBlob> blob) throws IOException {
+    if (!stored.endedInCluster().contains(manifest.key(), describe(manifest))) {
+      for (PartList.Item part : partsOf(manifest, blob)) {
+        long position = stored.positionOf(manifest.key(), part.origin());
+        if (position == 0 || !values.areReadable(position, 1)) {
+          return !isEndedInSource(manifest);
         }
       }
     }
     return false;
   }
 
+  private static List<PartList.Item> partsOf(Entry manifest, Optional<StoredBlob> blob)
+      throws IOException {
+    try (InputStream value = open(manifest, blob)) {
+      return PartList.decode(value.readAllBytes()).items();
+    }
+  }
+
   private static InputStream open(Entry entry, Optional<StoredBlob> blob) throws IOException {
     return blob.isPresent() ? blob.get().open() : new ByteArrayInputStream(entry.value());
   }
 
+  private static long lengthOf(Entry entry, Optional<StoredBlob> blob) {
+    return blob.map(StoredBlob::length).orElseGet(() -> (long) entry.value().length);
+  }
+
   /** Returns the entries to import, and reports the others. */
-  private List<Entry> selectMissing(List<Entry> entries) throws IOException {
+  private List<Entry> selectMissing(ChunkInfo chunk, List<Entry> entries) throws IOException {
     List<Entry> missing = new ArrayList<>();
     Set<ByteBuffer> continued = new HashSet<>();
     Set<ByteBuffer> overwritten = new HashSet<>();
@@ -244,7 +273,7 @@ final class DomainSalvage {
       boolean mayAppend = mayAppend(entry, continued, overwritten);
       if (stored.contains(key, id) || (!mayAppend && stored.containsAlias(key, id))) {
         stored.markReached(key, described);
-        report.add(Outcome.PRESENT, key);
+        readBack(chunk, entry);
       } else if (isObsoletePart(key, described, mayAppend)) {
         report.add(Outcome.PRESENT, key);
       } else if (heldBack.contains(ByteBuffer.wrap(key))) {
@@ -260,6 +289,37 @@ final class DomainSalvage {
       }
     }
     return missing;
+  }
+
+  /** Reports an entry that the cluster has. Its listing has read the small values already. */
+  private void readBack(ChunkInfo chunk, Entry entry) throws IOException {
+    byte[] key = entry.key();
+    long position = stored.positionOf(key, describe(entry).origin());
+    Optional<StoredBlob> blob = entry.external().map(it -> source.inAllDirectories(chunk, it));
+    Outcome outcome = Outcome.PRESENT;
+    try {
+      if (isLarge(entry) && !values.areReadable(position, 1)) {
+        if (blob.isEmpty() || blob.get().damage().isEmpty()) {
+          values.repair(position, open(entry, blob), lengthOf(entry, blob));
+          outcome = Outcome.REPAIRED;
+        } else if (!isEndedInSource(entry) && !isObsoletePart(key, describe(entry), false)) {
+          throw CommandFailure.failed(
+              "it is not intact here either. Salvage the directories of all nodes, including the"
+                  + " running ones, in one command, or restore a backup");
+        }
+      }
+      if (isManifest(entry) && hasUnreadablePart(entry, blob)) {
+        throw CommandFailure.failed("one of its parts is missing or unreadable");
+      }
+      report.add(outcome, key);
+    } catch (CommandFailure e) {
+      report.add(
+          Outcome.DAMAGED,
+          "key "
+              + PercentEncoding.encode(key)
+              + " is unreadable in the cluster: "
+              + e.getMessage());
+    }
   }
 
   /**
@@ -367,11 +427,7 @@ final class DomainSalvage {
     }
     for (Entry large : entries.subList(small.size(), entries.size())) {
       puts.single(
-          large.id(),
-          large.key(),
-          large.metadata(),
-          open(large, blob),
-          blob.isPresent() ? blob.get().length() : large.value().length);
+          large.id(), large.key(), large.metadata(), open(large, blob), lengthOf(large, blob));
     }
   }
 

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "salvage",
     description = {
-      "Imports the values that only node directories or their quarantined replicas have.",
+      "Imports the values that only node directories or their quarantined replicas have, and"
+          + " repairs the large values that the cluster cannot read.",
       "Never changes the directories. Run the same command again to resume. Exits with 6 if"
           + " values were skipped because they could undo later writes."
     },
@@ -144,7 +145,10 @@ public final class SalvageCommand implements Callable<Integer> {
       conflicts += report.count(Outcome.CONFLICTING);
     }
     if (isIncomplete) {
-      throw CommandFailure.failed("not everything could be imported: keep the directories");
+      throw CommandFailure.failed(
+          "not everything could be imported or repaired. Keep all these directories and those of"
+              + " the running nodes, and do not run 'ringo scrub --discard' yet. Correct the errors above and run the"
+              + " command again, or copy the values with --only NAME --as COPY");
     } else if (conflicts > 0) {
       throw CommandFailure.conflict(
           conflicts

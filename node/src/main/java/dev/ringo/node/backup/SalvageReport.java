@@ -14,10 +14,13 @@ final class SalvageReport {
 
   enum Outcome {
     IMPORTED,
+    /** The cluster had the entry, but could not return its value until it was supplied. */
+    REPAIRED,
     PRESENT,
     ERASED,
     /** Not imported, because that could undo a later write. */
     CONFLICTING,
+    /** Neither readable in the cluster, nor imported or repaired. */
     DAMAGED;
 
     @Override

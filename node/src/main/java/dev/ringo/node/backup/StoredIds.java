@@ -75,7 +75,7 @@ final class StoredIds implements AutoCloseable {
                       if (line.id().isPresent()) {
                         byte[] key = PercentEncoding.decodeText(line.path().orElseThrow());
                         ObjectEntry entry = describe(line);
-                        add(key, entry);
+                        add(key, entry, StoredValues.positionBefore(line.next()));
                         added.accept(key, entry.id());
                         retries.reset();
                       }
@@ -89,11 +89,11 @@ final class StoredIds implements AutoCloseable {
         new EntryId(Long.parseUnsignedLong(line.id().orElseThrow(), 16)), 0, 0, metadata);
   }
 
-  private void add(byte[] key, ObjectEntry entry) throws IOException {
+  private void add(byte[] key, ObjectEntry entry, long position) throws IOException {
     endedInCluster.add(key, entry, true);
     EntryId id = entry.origin();
-    facts.put(Field.ID, key, id.value(), 1);
-    facts.put(Field.MOVED_ID, key, id.movedTo(0).value(), 1);
+    facts.put(Field.ID, key, id.value(), position);
+    facts.put(Field.MOVED_ID, key, id.movedTo(0).value(), position);
     facts.put(Field.NEWEST, key, 0, id.value());
     if (entry.attributes().isNative()) {
       facts.increment(Field.NATIVE_COUNT, key, 0);
@@ -112,8 +112,16 @@ final class StoredIds implements AutoCloseable {
    * each entry of the key.
    */
   boolean containsAlias(byte[] key, EntryId id) throws IOException {
-    return facts.get(Field.MOVED_ID, key, id.movedTo(0).value()) != 0
-        || facts.get(Field.MOVED_ID, key, id.afterCollision().movedTo(0).value()) != 0;
+    return positionOf(key, id) != 0;
+  }
+
+  /** Returns the position of an entry or its alias in the cluster; 0 if there is none. */
+  long positionOf(byte[] key, EntryId id) throws IOException {
+    long position = facts.get(Field.ID, key, id.value());
+    position = position != 0 ? position : facts.get(Field.MOVED_ID, key, id.movedTo(0).value());
+    return position != 0
+        ? position
+        : facts.get(Field.MOVED_ID, key, id.afterCollision().movedTo(0).value());
   }
 
   /** Forgets all calls of {@link #markReached}. */

@@ -24,7 +24,8 @@ final class DirectoryOptions {
   private boolean omitsMetadata;
 
   /** Imports a directory: all files, or only the new and changed ones. */
-  DirectoryImport.Result run(Path directory, Destination destination, boolean storesAll)
+  DirectoryImport.Result run(
+      Path directory, Destination destination, boolean storesAll, boolean readsBack)
       throws IOException {
     if (!encoded && DirectoryTarget.hasAllVersions(ExportCommand.stateBeside(directory))) {
       System.err.println(
@@ -35,7 +36,8 @@ final class DirectoryOptions {
       System.err.println("ringo import: a table does not keep content types or modification times");
     }
     FileComparison comparison =
-        new FileComparison(destination, encoded, !encoded && !ignoresTimes && !omitsMetadata);
+        new FileComparison(
+            destination, encoded, !encoded && !ignoresTimes && !omitsMetadata, readsBack);
     return new DirectoryImport(
             destination,
             storesAll ? Optional.empty() : Optional.of(comparison),

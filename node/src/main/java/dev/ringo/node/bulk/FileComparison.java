@@ -22,19 +22,27 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Compares files with the values of their key, by size and SHA-256. Thread-safe.
+ * Compares files with the values of their key, by size and SHA-256. A value that the cluster cannot
+ * return counts as missing. Thread-safe.
  *
  * @param allVersions whether the files are a key's history, and not only its newest value
  * @param comparesTimes whether a file with another modification time counts as changed
+ * @param readsBack whether a value with the right digest is also downloaded
  */
-record FileComparison(Destination destination, boolean allVersions, boolean comparesTimes) {
+record FileComparison(
+    Destination destination, boolean allVersions, boolean comparesTimes, boolean readsBack) {
 
-  /** Returns the files from the first one that is not stored. Sends one request, as a rule. */
+  /**
+   * Returns the files from the first one that is not stored. Sends one request, and reads large
+   * values back.
+   */
   List<Path> missing(KeyFiles group) throws IOException {
     String key = "/" + PercentEncoding.encode(group.key());
     if (destination.isTable()) {
       Path last = group.files().get(group.files().size() - 1);
-      return hasBytesOf(last, Paths.table(destination.name()) + key) ? List.of() : List.of(last);
+      return has(sha256(Files.newInputStream(last)), Paths.table(destination.name()) + key)
+          ? List.of()
+          : List.of(last);
     } else if (destination.noindex()) {
       throw CommandFailure.failed("gets find nothing in a noindex domain");
     }
@@ -59,15 +67,31 @@ record FileComparison(Destination destination, boolean allVersions, boolean comp
     if (Files.size(file) != version.size() || (comparesTimes && isTouched)) {
       return false;
     }
-    return version.sha256().isPresent()
-        ? version.sha256().get().equals(sha256(Files.newInputStream(file)))
-        : hasBytesOf(file, path + "?version=" + version.id());
+    String digest = sha256(Files.newInputStream(file));
+    if (!version.sha256().orElse(digest).equals(digest)) {
+      return false;
+    }
+    // To list the newest value, the gateway has read it, unless it is large.
+    boolean isRead = !allVersions && version.size() <= EntryStream.MAX_IN_MEMORY;
+    if (version.sha256().isPresent() && (isRead || !readsBack)) {
+      return true;
+    }
+    try {
+      return has(digest, path + "?version=" + version.id());
+    } catch (CommandFailure e) {
+      if (e.isBusy()) {
+        throw e;
+      }
+      System.err.println(
+          "ringo import: the stored value of " + file + " is unreadable: " + e.getMessage());
+      return false;
+    }
   }
 
-  private boolean hasBytesOf(Path file, String path) throws IOException {
+  private boolean has(String digest, String path) throws IOException {
     Optional<InputStream> stored =
         CommandFailure.emptyIf(CommandFailure::isNotFound, destination.gateway().get(path)::body);
-    return stored.isPresent() && sha256(stored.get()).equals(sha256(Files.newInputStream(file)));
+    return stored.isPresent() && sha256(stored.get()).equals(digest);
   }
 
   private static String sha256(InputStream bytes) throws IOException {

@@ -100,6 +100,13 @@ public final class ImportCommand implements Callable<Integer> {
           "The settings of s3://BUCKET that may differ in Ringo, such as policy,notifications.")
   private Set<BucketImport.Setting> skipped = EnumSet.noneOf(BucketImport.Setting.class);
 
+  @Option(
+      names = "--no-read-back",
+      description =
+          "Does not download the files or objects that Ringo has already. That is faster, but misses"
+              + " those that have become unreadable.")
+  private boolean skipsReadBack;
+
   @Mixin private SourceOptions options;
   @Mixin private DirectoryOptions directoryOptions;
   @Mixin private GatewayClient gateway;
@@ -148,7 +155,7 @@ public final class ImportCommand implements Callable<Integer> {
             bucket,
             gateway,
             source == null ? bucket : domain,
-            new BucketImport.Options(removesExtra, decrypts, skipped));
+            new BucketImport.Options(removesExtra, decrypts, !skipsReadBack, skipped));
     json.report(
         "imported: %d versions, %d in total"
                 .formatted(result.copied(), result.copied() + result.unchanged())
@@ -171,7 +178,7 @@ public final class ImportCommand implements Callable<Integer> {
   private void importDirectory(Path directory) throws IOException {
     boolean storesAll = onDuplicate == DuplicateCheck.Policy.STORE;
     DirectoryImport.Result result =
-        directoryOptions.run(directory, Destination.of(domain, gateway), storesAll);
+        directoryOptions.run(directory, Destination.of(domain, gateway), storesAll, !skipsReadBack);
     report(result.stored(), result.stored() + result.unchanged());
     requireNoFailures(result.failed());
   }

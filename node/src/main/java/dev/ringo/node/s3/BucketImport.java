@@ -57,8 +57,10 @@ public final class BucketImport {
    *
    * @param deletes whether it removes the versions and settings that only Ringo has
    * @param decrypts whether it copies encrypted objects, as plaintext
+   * @param readsBack whether a version counts as copied only if Ringo returns it
    */
-  public record Options(boolean deletes, boolean decrypts, Set<Setting> skipped) {}
+  public record Options(
+      boolean deletes, boolean decrypts, boolean readsBack, Set<Setting> skipped) {}
 
   /**
    * The numbers of versions.
@@ -191,14 +193,19 @@ public final class BucketImport {
         !wanted.isEmpty() || !source.has(key),
         "the source has it but does not list it, so its copy is kept and not compared");
     VersionCopier copier = new VersionCopier(source, target, options.decrypts(), progress);
-    KeyDifference difference = KeyDifference.between(wanted, actual, copier::isCopy);
+    KeyDifference difference =
+        KeyDifference.between(
+            wanted,
+            actual,
+            (original, copy) ->
+                copier.isCopy(original, copy) && (!options.readsBack() || target.canRead(copy)));
     List<ListedVersion> replaced = difference.replaced();
     verify(
         replaced.stream().noneMatch(copier::isLocked),
         "Ringo has another history, with a locked version: release it there");
     verify(
         options.deletes() || replaced.isEmpty(),
-        "Ringo has other metadata or lacks an older version; --delete copies it again");
+        "Ringo has other metadata, cannot read its copy, or lacks an older version; --delete copies it again");
     verify(
         options.deletes() || !difference.hidesNewer(),
         "Ringo has a newer version; --delete replaces it");

@@ -1,5 +1,8 @@
 package dev.ringo.node.s3;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +96,16 @@ record RemoteBucket(S3Client s3, String name) {
                     .checksumMode(ChecksumMode.ENABLED)
                     // MinIO lists an encrypted directory object with another ETag.
                     .ifMatch(version.size() == 0 ? null : version.quotedEtag())));
+  }
+
+  /** Whether the store returns all bytes of a version. */
+  boolean canRead(ListedVersion version) {
+    try (InputStream content =
+        s3.getObject(it -> it.bucket(name).key(version.key()).versionId(version.idParameter()))) {
+      return content.transferTo(OutputStream.nullOutputStream()) == version.size();
+    } catch (IOException | SdkException e) {
+      return false;
+    }
   }
 
   /** Whether a key has any version, even a delete marker, whatever the listing says. */

@@ -202,7 +202,7 @@ public final class Converter {
       LockSupport.parkNanos(THROTTLE_DELAY.toNanos());
       step = throttle.tryReserveStep(System.nanoTime());
     }
-    step.ifPresent(it -> throttle.settle(it, fragment.blob().length(), System.nanoTime()));
+    step.ifPresent(it -> throttle.settle(it, fragment.length(), System.nanoTime()));
     if (system.whenTerminated().isCompleted() || !fragments.write(chunk, fragment)) {
       throw new IOException(fragment.name() + " could not be written");
     }

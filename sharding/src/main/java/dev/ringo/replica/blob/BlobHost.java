@@ -125,7 +125,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
    * @param alsoIn other chunks of the domain, {@link #MAX_CHUNKS} at most, whose replicas may have
    *     the blob
    * @param from nodes that may have it, to be asked before all others
-   * @param forPut whether a client's put sends it ahead of its entry
+   * @param forPut whether a client sends it, ahead of its entry or as a {@link BlobSupply}. It is
+   *     then stored whole
    * @param isBackground whether no client waits for it
    */
   public record Pull(
@@ -535,7 +536,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       Check check = inProgress.check();
       boolean isComplete = repaired.pulled().outcome() == Outcome.COMPLETE;
       if (isComplete) {
-        throttle.record(check.value().length(), System.nanoTime());
+        throttle.record(files.layoutOf(check.chunk(), check.value()).length(), System.nanoTime());
         LOG.info("{} of {} was repaired", check.value(), check.chunk());
       }
       completeCheck(check, isComplete ? State.REPAIRED : State.DAMAGED);

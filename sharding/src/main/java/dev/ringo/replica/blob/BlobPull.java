@@ -94,6 +94,10 @@ final class BlobPull {
       if (!files.tryReuse(pull.chunk(), layout) && !tryLink()) {
         download(onBlock);
       }
+      // The entry of a supplied blob exists already, and may have been erased meanwhile.
+      if (pull.forPut() && pull.isBackground() && files.isErased(pull.chunk(), value.name())) {
+        files.delete(pull.chunk(), value.name());
+      }
 
       // The chunk may have been checked just before the file appeared.
       files.unchecked().add(pull.chunk());

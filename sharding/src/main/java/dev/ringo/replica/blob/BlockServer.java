@@ -100,9 +100,12 @@ final class BlockServer extends AbstractBehavior<Command> {
     return Behaviors.same();
   }
 
-  /** Reads the expected cell, or else the whole block, or else any cell. */
+  /**
+   * Reads the expected cell, or else the whole block, or else any cell. A complete whole blob comes
+   * first, because it may have been {@linkplain BlobSupply supplied} for lack of other cells.
+   */
   private BlobFiles.Block readPiece(ReadBlock request) throws IOException {
-    if (request.slot().isPresent()) {
+    if (request.slot().isPresent() && !files.hasWhole(request.chunk(), request.name())) {
       BlobFiles.Block expected = readCell(request, request.slot().get());
       if (expected.bytes().length > 0) {
         return expected;

@@ -40,6 +40,11 @@ public record LocalBlobs(
     return files.holds(chunk, files.layoutOf(chunk, blob));
   }
 
+  /** Returns the bytes that the replica stores of a blob, which is what the throttle counts. */
+  public long storedBytes(ChunkId chunk, BlobRef blob) {
+    return files.layoutOf(chunk, blob).length();
+  }
+
   /**
    * Starts to serve and pull blobs in the journal's directory, which is open already.
    *

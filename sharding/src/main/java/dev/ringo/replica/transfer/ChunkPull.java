@@ -79,7 +79,7 @@ public final class ChunkPull {
 
   /**
    * Pulls about {@code stepBytes} of entries and blobs, and syncs the file after the last one.
-   * Completes with their size in bytes.
+   * Completes with the bytes that this node stores of them.
    */
   public CompletionStage<Long> step(List<Source> sources, long stepBytes) {
     return CompletableFuture.supplyAsync(
@@ -157,7 +157,7 @@ public final class ChunkPull {
       checkMayContinue();
       if (!localBlobs.holds(info.id(), blob.value())) {
         inFlight.add(requestBlob(blob, nodes));
-        bytes += blob.value().length();
+        bytes += localBlobs.storedBytes(info.id(), blob.value());
       }
     }
     while (!inFlight.isEmpty()) {

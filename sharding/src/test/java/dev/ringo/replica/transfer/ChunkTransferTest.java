@@ -14,6 +14,8 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.ValueDigest;
+import dev.ringo.format.coding.Fragment;
+import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.Erasure;
@@ -44,12 +46,14 @@ import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.StoredLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -221,6 +225,30 @@ final class ChunkTransferTest extends ReplicaOnDisk {
     Files.write(files.fileOf(CHUNK.id(), name), bytes);
     files.tryReuse(CHUNK.id(), pull.value());
     pull.replyTo().tell(new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.COMPLETE));
+  }
+
+  @Test
+  void aCodedReplicaIsChargedForItsFragmentAndNotForTheWholeBlob() throws IOException {
+    slot = Optional.of(new Slot(4, 5));
+    BlobRef blob = addBlob("large", new byte[1_000_000]);
+    fillAndSeal();
+    TestProbe<Replica.TransferReply> replies = send(claim(learner, EPOCH), ALL, intact());
+
+    BlobHost.Pull pull = valueHost.expectMessageClass(BlobHost.Pull.class, LIMIT);
+    Fragment fragment = new Fragment(blob, slot.orElseThrow());
+    Path file = files.directoryOf(CHUNK.id()).resolve(fragment.name());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      for (int block = 0; block < blob.blockCount(); block++) {
+        out.write(fragment.pieceOf(block, new byte[blob.lengthOf(block)]));
+      }
+    }
+    assertThat(files.tryReuse(CHUNK.id(), fragment)).isTrue();
+    pull.replyTo()
+        .tell(new BlobHost.Pulled(NODE, CHUNK.id(), blob.name(), BlobHost.Outcome.COMPLETE));
+
+    assertThat(Files.size(file)).isBetween(250_000L, 251_000L);
+    assertThat(replies.receiveMessage(LIMIT).reply())
+        .isEqualTo(new Transferred(EPOCH, INSTALLED, logBytes + Files.size(file)));
   }
 
   @Test

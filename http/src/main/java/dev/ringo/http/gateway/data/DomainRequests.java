@@ -135,6 +135,10 @@ public final class DomainRequests {
     return call.isBatch() ? batch(call, domain.get()) : create(call, domain.get());
   }
 
+  public Operation repair(Call call) {
+    return new RepairRequests(context, uploads).of(call);
+  }
+
   /** Returns the reply to a deletion of a domain or table. */
   static HttpResponse deleted(
       DomainName name, DeleteResult result, Function<Failure, HttpResponse> refusal) {

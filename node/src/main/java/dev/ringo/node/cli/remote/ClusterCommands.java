@@ -361,8 +361,23 @@ public final class ClusterCommands {
     System.out.println(
         name
             + " would lose the writes that its remaining replicas have missed, or hold after a damaged range. This is final.");
+    health.losses().offlineChunks().stream()
+        .filter(it -> it.name().equals(name))
+        .forEach(ClusterCommands::printOffline);
     printNames("To lose nothing, bring back", health.losses().awaitedNodes());
+    System.out.println(
+        "For 'ringo salvage', keep the directories of all nodes, with their quarantined replicas.");
     System.out.println("Nothing has been changed. Add --yes to accept the loss.");
+  }
+
+  private static void printOffline(HealthReply.OfflineChunks offline) {
+    System.out.println("  offline chunks: " + offline.chunks());
+    if (offline.undecodable() > 0) {
+      System.out.println(
+          "  of these, erasure-coded with too few fragments: "
+              + offline.undecodable()
+              + ". All their large objects stay unreadable: salvage or restore them instead.");
+    }
   }
 
   @Command(
@@ -401,6 +416,9 @@ public final class ClusterCommands {
     System.out.println(
         "Without " + (nodes.isEmpty() ? "the lost votes" : String.join(", ", nodes)) + ":");
     List<String> risks = forecast.risks();
+    if (!risks.isEmpty() && !nodes.containsAll(missingNodes)) {
+      System.out.println("  if none of the other missing nodes returns either:");
+    }
     (risks.isEmpty() ? List.of("nothing is lost") : risks)
         .forEach(risk -> System.out.println("  " + risk));
 
