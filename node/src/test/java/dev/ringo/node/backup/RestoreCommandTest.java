@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.FakeReplies;
 import dev.ringo.node.bulk.Entries;
+import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.EntryKind;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +43,8 @@ final class RestoreCommandTest {
   private static final String DOMAIN =
       "{\"domain\":\"%1$s\",\"path\":\"%1$s\",\"id\":\"%2$s\",\"creation\":\"c1\",\"chunks\":1}\n";
 
+  private static final String LISTING = "?raw&versions&skip-expired&from=%s&limit=1000";
+
   private static final String PARTITION = "GET /mon/table/t?timeout=5000&partition=";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
@@ -59,6 +64,7 @@ final class RestoreCommandTest {
     for (String name : new String[] {"d", "e"}) {
       gateway.on("GET /mon/retention/" + name, 200, "{\"expired\":0}");
       entry(name, "old");
+      gateway.on("GET /mon/data/" + name + LISTING.formatted("0:1"), 200, "{\"end\":true}\n");
       gateway.on("POST /mon/data/" + name + "?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
       gateway.on("POST /mon/data/" + name + "?restore", 200, "{\"end\":true}");
     }
@@ -156,6 +162,26 @@ final class RestoreCommandTest {
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("d: it contains other data");
     assertThat(run.out()).contains("restored: e, 1 entries", "restored: t, 2 entries");
+  }
+
+  @Test
+  void aValueThatStaysUnreadableAfterItsRepairFailsTheRestore() throws IOException {
+    gateway.on("POST /mon/data/d?create&replicas=3", 200, "[\"error\",\"domain already exists\"]");
+    EntryId id;
+    try (EntryStream saved =
+        new EntryStream(new ByteArrayInputStream(new Entries().entry("old", "value").bytes()))) {
+      id = saved.next().orElseThrow().id();
+    }
+    String line = "{\"id\":\"%s\",\"path\":\"old\",\"next\":\"0:2\"}\n".formatted(id);
+    gateway.on("GET /mon/data/d" + LISTING.formatted("0:1"), 200, line + "{\"end\":true}\n");
+    gateway.on("GET /mon/data/d" + LISTING.formatted("0:2"), 200, "{\"end\":true}\n");
+    gateway.on("GET /mon/data/d?raw&skip-expired&from=0:1&limit=1", 200, "cut off");
+    gateway.on("POST /mon/repair/d?from=0:1", 200, "{}");
+
+    CommandRun run = run("restore");
+
+    assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.err()).contains("key old: it is still unreadable", "keep the backup");
   }
 
   /** A lost value or partition would otherwise end all further backups. */
