@@ -73,7 +73,7 @@ final class BucketImportTest {
 
   @BeforeAll
   static void start() {
-    cluster = RingoCluster.startOnDisk(1);
+    cluster = RingoCluster.start(1);
     CREDENTIALS.forEach(it -> System.setProperty(it, "any"));
   }
 
@@ -225,7 +225,17 @@ final class BucketImportTest {
 
   @Test
   void aCopyThatRingoCannotReadIsNotCountedAndIsCopiedAgain() throws IOException {
-    String value = "large ".repeat(50_000);
+    RingoCluster inMemory = cluster;
+    try (RingoCluster onDisk = RingoCluster.startOnDisk(1)) {
+      cluster = onDisk;
+      ok("PUT", from, "");
+      loseAndImportAgain("large ".repeat(50_000));
+    } finally {
+      cluster = inMemory;
+    }
+  }
+
+  private void loseAndImportAgain(String value) throws IOException {
     ok("PUT", from + "/k", value);
     importExitsWith(0);
     Path replica = ChunkFile.of(cluster.node(0).directory().orElseThrow(), DomainName.of(to), 0);
