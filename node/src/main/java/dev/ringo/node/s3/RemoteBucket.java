@@ -101,7 +101,12 @@ record RemoteBucket(S3Client s3, String name) {
   /** Whether the store returns all bytes of a version. */
   boolean canRead(ListedVersion version) {
     try (InputStream content =
-        s3.getObject(it -> it.bucket(name).key(version.key()).versionId(version.idParameter()))) {
+        s3.getObject(
+            it ->
+                it.bucket(name)
+                    .key(version.key())
+                    .versionId(version.idParameter())
+                    .overrideConfiguration(request -> request.addPlugin(S3Clients.FEW_RETRIES)))) {
       return content.transferTo(OutputStream.nullOutputStream()) == version.size();
     } catch (IOException | SdkException e) {
       return false;

@@ -14,6 +14,7 @@ import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkPlugin;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -31,6 +32,12 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** Configures the AWS SDK so that it works with both Amazon S3 and S3-compatible servers. */
 public final class S3Clients {
+
+  /** For a request whose failure is an answer, and not worth a minute of retries. */
+  static final SdkPlugin FEW_RETRIES =
+      client ->
+          client.overrideConfiguration(
+              it -> it.retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
 
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
