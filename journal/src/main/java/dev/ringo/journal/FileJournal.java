@@ -331,8 +331,8 @@ public final class FileJournal extends AsyncWriteJournal {
   public static void checkHasFile(Path directory) throws IOException {
     if (hasLostFile(directory)) {
       throw new IOException(
-          "its file 'data' is missing: see 'ringo status'. If that says ok, and the file is still"
-              + " missing, delete the directory");
+          directory
+              + " has lost its file 'data'. Delete it if 'ringo status' says that all chunks are fully replicated, and the file is still missing");
     }
   }
 

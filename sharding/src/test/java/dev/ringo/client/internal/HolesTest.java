@@ -27,6 +27,7 @@ import dev.ringo.model.Version;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.request.object.Content;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage that no replica can repair costs only the values that it has hit. */
 @Tag("system")
@@ -180,10 +183,21 @@ final class HolesTest {
   }
 
   /** The large value is the last copy. */
-  @Test
-  void anOnlyCopyWithoutItsDataFileIsReportedAndKeepsItsBlobs() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOnlyCopyWithoutItsDataFileIsReportedAndKeepsItsBlobs(boolean isPassivated)
+      throws Exception {
     join();
     fill(1);
+    if (isPassivated) {
+      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
+      ChunkId chunk = ChunkId.of(0, NAME);
+      local.requestSeal(chunk);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> local.replicaOf(chunk).filter(it -> it.stored().isPassivated()).isPresent());
+    }
+
     Files.delete(data(0));
 
     cluster.client(0).scrub();
