@@ -376,7 +376,8 @@ public final class ClusterCommands {
       System.out.println(
           "  of these, erasure-coded with too few fragments: "
               + offline.undecodable()
-              + ". All their large objects stay unreadable: salvage or restore them instead.");
+              + ". This makes none of their large objects readable: salvage or restore them, and"
+              + " add nodes.");
     }
   }
 
