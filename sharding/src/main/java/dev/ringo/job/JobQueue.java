@@ -6,7 +6,6 @@ import dev.ringo.replication.DueQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,6 +60,10 @@ public final class JobQueue<K> {
   private final Map<K, Failure> failures = new LinkedHashMap<>();
 
   private Optional<K> inProgress = Optional.empty();
+
+  /** Whether the item in progress was removed during its step. */
+  private boolean isRemoved;
+
   private long started;
   private long advanced;
   private Optional<Instant> lastSuccess = Optional.empty();
@@ -82,11 +86,16 @@ public final class JobQueue<K> {
 
   /** Makes an item due after a delay, unless it is due earlier. */
   public synchronized void addAfter(K item, Duration delay) {
-    schedule(item, now() + delay.toNanos());
+    // The sum must not overflow, and a retention period may last for centuries.
+    schedule(item, now() + Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2));
   }
 
-  /** Forgets an item that is no longer needed, and its failure. A step in progress continues. */
+  /**
+   * Forgets an item that is no longer needed, and its failure. A step in progress continues, but
+   * does not bring the item back.
+   */
   public synchronized void remove(K item) {
+    isRemoved |= inProgress.equals(Optional.of(item));
     due.remove(item);
     timers.remove(item);
     failures.remove(item);
@@ -139,6 +148,7 @@ public final class JobQueue<K> {
   synchronized Optional<K> begin() {
     started = now();
     advanced = started;
+    isRemoved = false;
     due.addAll(timers.poll(started, Integer.MAX_VALUE));
     inProgress = due.stream().findFirst();
     inProgress.ifPresent(due::remove);
@@ -155,7 +165,7 @@ public final class JobQueue<K> {
     inProgress = Optional.empty();
     failures.remove(item);
     lastSuccess = Optional.of(Instant.now());
-    if (step instanceof Step.After after) {
+    if (step instanceof Step.After after && !isRemoved) {
       addAfter(item, after.delay());
     }
   }
@@ -174,16 +184,18 @@ public final class JobQueue<K> {
         Math.max(MAX_CHEAP_BACKOFF, Math.min(MAX_BACKOFF, COST_FACTOR * (now - started)));
     Failure failure =
         new Failure(
-            failures.size() < MAX_CAUSES ? cause : before.cause(),
+            failures.size() < MAX_CAUSES || !before.cause().equals(OMITTED) ? cause : OMITTED,
             isBlocked,
             before.first(),
             now,
             // Waiting is no failed attempt, so one timeout after a long wait changes nothing.
             isBlocked ? 0 : before.attempts() + 1,
             Math.min(ceiling, Math.max(MIN_BACKOFF, 2 * before.backoff())));
-    failures.put(item, failure);
-    schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
-    lastError = Optional.of(new Problem(job.describe(item), cause, Instant.now()));
+    if (!isRemoved) {
+      failures.put(item, failure);
+      schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
+      lastError = Optional.of(problem(describe(item, job), cause, now));
+    }
     return failure;
   }
 
@@ -195,15 +207,18 @@ public final class JobQueue<K> {
     State worst = failures.isEmpty() ? State.IDLE : State.RETRYING;
     if (inProgress.isPresent() && now - advanced >= settings.stalledAfter().toNanos()) {
       worst = State.STALLED;
-      problems.add(problem(job.describe(inProgress.get()), "no progress", advanced));
+      problems.add(problem(describe(inProgress.get(), job), "no progress", advanced));
     }
     for (Map.Entry<K, Failure> failed : failures.entrySet()) {
       K item = failed.getKey();
       queued += due.contains(item) || inProgress.equals(Optional.of(item)) ? 0 : 1;
       State state = stateOf(failed.getValue(), settings);
-      worst = Collections.max(List.of(worst, state));
-      if (!state.isHealthy() && problems.size() < MAX_REPORTED) {
-        problems.add(problem(job.describe(item), failed.getValue().cause, failed.getValue().first));
+      boolean isWorse = state.compareTo(worst) > 0;
+      worst = isWorse ? state : worst;
+      if (!state.isHealthy() && (isWorse || problems.size() < MAX_REPORTED)) {
+        problems.add(
+            isWorse ? 0 : problems.size(),
+            problem(describe(item, job), failed.getValue().cause, failed.getValue().first));
       }
     }
     long backlog = job.backlog(queued);
@@ -218,6 +233,15 @@ public final class JobQueue<K> {
       return State.FAILING;
     }
     return nanos >= settings.stalledAfter().toNanos() ? State.STALLED : State.RETRYING;
+  }
+
+  /** Never throws, as that would end the job's thread or the node's health report. */
+  static <K> String describe(K item, Job<K> job) {
+    try {
+      return job.describe(item);
+    } catch (RuntimeException e) {
+      return item.toString();
+    }
   }
 
   private Problem problem(String item, String cause, long since) {

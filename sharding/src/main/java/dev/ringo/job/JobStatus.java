@@ -2,6 +2,7 @@ package dev.ringo.job;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Optional;
  * @param failed the number of items whose last attempt failed or was blocked
  * @param lastSuccess when a step last ended without a failure
  * @param lastError the latest failure, even if its item has succeeded since
- * @param problems the oldest few items that are failing or stalled
+ * @param problems the oldest few items that are failing or stalled. The first has the job's state
  */
 public record JobStatus(
     String name,
@@ -22,7 +23,7 @@ public record JobStatus(
     Optional<Problem> lastError,
     List<Problem> problems) {
 
-  /** The states, from good to bad. */
+  /** The states, from good to bad. Their ordinals are the values of {@code ringo_job_state}. */
   public enum State {
     IDLE,
     WORKING,
@@ -36,6 +37,10 @@ public record JobStatus(
     /** The one rule by which jobs affect health. */
     public boolean isHealthy() {
       return compareTo(STALLED) < 0;
+    }
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

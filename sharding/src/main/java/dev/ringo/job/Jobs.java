@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,7 +86,9 @@ public final class Jobs {
 
   /** Describes a failure for an operator, in one line. */
   public static String causeOf(Throwable failure) {
-    if ((failure instanceof CompletionException || failure instanceof UncheckedIOException)
+    if ((failure instanceof CompletionException
+            || failure instanceof ExecutionException
+            || failure instanceof UncheckedIOException)
         && failure.getCause() != null) {
       return causeOf(failure.getCause());
     }
@@ -148,7 +151,8 @@ public final class Jobs {
       long start = System.nanoTime();
       try {
         queue.end(job.step(item), job);
-      } catch (IOException | RuntimeException e) {
+      } catch (Throwable e) {
+        // An error must not end the thread: reading a truncated mapped file throws one.
         log(item, e, queue.fail(causeOf(e), job));
       }
       long end = System.nanoTime();
@@ -159,13 +163,13 @@ public final class Jobs {
       }
     }
 
-    private void log(K item, Exception failure, boolean isRepeated) {
+    private void log(K item, Throwable failure, boolean isRepeated) {
       // Requests are expected to fail during shutdown.
       if (isRepeated
           && System.nanoTime() - nextWarningNanos >= 0
           && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
         nextWarningNanos = System.nanoTime() + WARNING_SPACING;
-        LOG.warn("The job {} keeps failing on {}", name, job.describe(item), failure);
+        LOG.warn("The job {} keeps failing on {}", name, JobQueue.describe(item, job), failure);
       } else {
         LOG.debug("The job {} failed on {}", name, item, failure);
       }
