@@ -72,6 +72,13 @@ groups:
         annotations:
           summary: '{{ $value }} chunks are under-replicated.'
           runbook: docs/operations/troubleshooting.md
+      - alert: RingoJobFails
+        expr: ringo_job_state >= 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The job {{ $labels.name }} on {{ $labels.instance }} keeps failing or has stalled.
+          runbook: docs/operations/jobs.md
       - alert: RingoDiskFillsUp
         expr: ringo_disk_size_bytes > 0 and predict_linear(ringo_disk_free_bytes[6h], 3 * 86400) < 0
         for: 1h

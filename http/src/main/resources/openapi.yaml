@@ -772,6 +772,19 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/ring/jobs:
+    get:
+      summary: The background jobs, summed over the nodes, or with `detail` for each node
+      parameters:
+        - $ref: '#/components/parameters/detail'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: JSON
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/ring/reset:
     get:
       summary: Does nothing; kept for clients of the original gateway

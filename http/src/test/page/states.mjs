@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pause } from './cluster.mjs';
-import { IMAGES, cluster, image, isAccessible, open, post, state } from './support.mjs';
+import { HOSTILE, IMAGES, PHONE, cluster, fits, image, isAccessible, open, post, state } from './support.mjs';
 
 const row = async (page, title) => (await page.locator(`dt:text-is("${title}") + dd`).textContent()).trim();
 
@@ -17,6 +17,25 @@ async function work() {
     await pause(150 + 100 * Math.sin(i / 60));
   }
 }
+
+test('the jobs are listed, and a failing one names its item and cause', async (t) => {
+  const page = await open(t, PHONE);
+  await page.getByText(/^Show \d+ jobs?$/).click();
+  await page.locator('.jobs [data-state=ok]', { hasText: /^inode-reserve(idle|working)/ }).waitFor();
+
+  const node = `ringo-${cluster.nodes[0].id}@127.0.0.1`;
+  const problem = { node, item: HOSTILE[0], cause: `${'x'.repeat(200)} (Permission denied)`, since: new Date().toISOString() };
+  const jobs = [{ name: 'scrub', state: 'failing', backlog: 7, failed: 1, last_error: problem, problems: [problem] }];
+  const health = await (await fetch(`${cluster.nodes[0].url}/mon/ring/health`)).json();
+  await page.route(/mon\/ring\/jobs/, (route) => route.fulfill({ json: { jobs, unreachable: [], not_reporting: [node] } }));
+  await page.route(/mon\/ring\/health/, (route) => route.fulfill({ json: { ...health, state: 'degraded' } }));
+  await page.getByRole('heading', { name: /a background job needs attention/ }).waitFor();
+  await page.locator('.jobs [data-state=bad]', { hasText: /^scrubfailing71–.*Permission denied/ }).waitFor();
+  assert.match(await page.textContent('.jobs .lost'), /^scrub on \w{8} since \d\d:.*: <img .*Permission denied\)$/);
+  await page.getByText(`No report from ${cluster.nodes[0].id.slice(0, 8)}.`).waitFor();
+  await fits(page);
+  await isAccessible(page, 'a failing job');
+});
 
 test('each state says what is wrong, since when, where, what works, and what to do', async (t) => {
   const page = await open(t);

@@ -22,6 +22,7 @@ import dev.ringo.node.cli.remote.ClusterCommands;
 import dev.ringo.node.cli.remote.CodingCommand;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
+import dev.ringo.node.cli.remote.JobsCommand;
 import dev.ringo.node.cli.remote.QuotaCommand;
 import dev.ringo.node.cli.remote.ReplicasCommand;
 import dev.ringo.node.cli.remote.RetentionCommands;
@@ -93,7 +94,7 @@ public final class Main {
               "create domains replicas coding quota retention delete erase erasures token"),
           new Group("Move data", "import export cat tail notify"),
           new Group("Back up", "backup backups verify-backup restore"),
-          new Group("Watch and change the cluster", "status ring scrub clock leave"),
+          new Group("Watch and change the cluster", "status jobs ring scrub clock leave"),
           new Group("Recover from a loss", "forget accept-loss confirm-recovery salvage"),
           new Group("Verify", "prove check-proof verify info"),
           new Group("Set up a shell", COMPLETION));
@@ -177,6 +178,7 @@ public final class Main {
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
       case "coding" -> method(CodingCommand.class, name);
+      case "jobs" -> method(JobsCommand.class, name);
       case "quota" -> method(QuotaCommand.class, name);
       case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(Versions.class, name);

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param certificate the first to expire among the nodes that responded; empty without TLS
  * @param truncated the nodes that have more discrepancies than their reports can hold
  * @param jobs the background jobs of the nodes that responded
+ * @param withoutJobs the members that reported none, because they did not respond or are too old
  */
 public record ClusterHealth(
     int targetReplicas,
@@ -67,7 +68,8 @@ public record ClusterHealth(
     Optional<CertificateExpiry> certificate,
     MetadataHealth metadata,
     List<NodeName> truncated,
-    List<NodeJob> jobs) {
+    List<NodeJob> jobs,
+    List<NodeName> withoutJobs) {
 
   /** The states, from good to bad. */
   public enum State {
@@ -180,6 +182,10 @@ public record ClusterHealth(
                     member.health().stream()
                         .flatMap(it -> it.jobs().stream())
                         .map(job -> new NodeJob(member.node(), job)))
+            .toList(),
+        members.stream()
+            .filter(it -> it.health().map(health -> health.jobs().isEmpty()).orElse(true))
+            .map(MemberReport::node)
             .toList());
   }
 

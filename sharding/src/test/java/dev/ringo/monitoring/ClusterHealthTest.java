@@ -2,6 +2,11 @@ package dev.ringo.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorSystem;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.job.JobStatus;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.ClusterHealth.State;
@@ -15,6 +20,8 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.StoreId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -118,6 +125,62 @@ final class ClusterHealthTest {
         health(chunks(0, 0, 0, 0), IDLE),
         State.OK,
         "The only node is up. It keeps a single copy of all data, which is replicated when other nodes join.");
+  }
+
+  private static NodeHealth scrubbing(JobStatus.State state) {
+    JobStatus.Problem denied = new JobStatus.Problem("a chunk", "Permission denied", Instant.EPOCH);
+    JobStatus scrub =
+        new JobStatus(
+            "scrub",
+            state,
+            1,
+            1,
+            Optional.of(Instant.EPOCH),
+            Optional.of(denied),
+            state.isHealthy() ? List.of() : List.of(denied));
+    return IDLE.with(Map.of(), Optional.empty(), List.of(scrub));
+  }
+
+  @Test
+  void theClusterIsDegradedWhileAJobKeepsFailing() {
+    ClusterHealth failing = health(IDLE, scrubbing(JobStatus.State.FAILING));
+    assertThat(failing.state()).isEqualTo(State.DEGRADED);
+    assertThat(failing.summary())
+        .contains("scrub keeps failing", "1@h", "a chunk: Permission denied");
+    assertThat(failing.since()).contains(Instant.EPOCH);
+    advises(failing, "./ringo jobs", "operations/jobs");
+    assertThat(health(scrubbing(JobStatus.State.STALLED)).state()).isEqualTo(State.DEGRADED);
+    assertThat(health(chunks(1, 0, 1, 0), scrubbing(JobStatus.State.FAILING)).state())
+        .isEqualTo(State.UNDER_REPLICATED);
+
+    ClusterHealth recovered = health(IDLE, scrubbing(JobStatus.State.RETRYING));
+    assertThat(recovered.state()).isEqualTo(State.OK);
+    assertThat(recovered.advice()).isEmpty();
+  }
+
+  /** Renaming the field gives a report that lacks it, as from 0.2.0, and has an unknown one. */
+  @Test
+  void aReportMayLackItsJobsOrHaveUnknownFields() throws IOException {
+    ActorSystem system =
+        ActorSystem.create(
+            "health",
+            ConfigFactory.parseString("akka.actor.provider = local")
+                .withFallback(ConfigFactory.load()));
+    try {
+      NodeHealth report = scrubbing(JobStatus.State.FAILING);
+      SerializerWithStringManifest serializer =
+          (SerializerWithStringManifest)
+              SerializationExtension.get(system).findSerializerFor(report);
+      byte[] bytes = serializer.toBinary(report);
+      assertThat(serializer.fromBinary(bytes, serializer.manifest(report))).isEqualTo(report);
+      byte[] renamed =
+          new String(bytes, StandardCharsets.ISO_8859_1)
+              .replace("jobs", "news")
+              .getBytes(StandardCharsets.ISO_8859_1);
+      assertThat(serializer.fromBinary(renamed, serializer.manifest(report))).isEqualTo(IDLE);
+    } finally {
+      system.terminate();
+    }
   }
 
   @Test

@@ -43,6 +43,7 @@ public enum Route {
   RESET_RING("/mon/ring/reset", GET, HEAD, POST),
   LOAD("/mon/ring/load", GET, HEAD),
   HEALTH("/mon/ring/health", GET, HEAD),
+  JOBS("/mon/ring/jobs", GET, HEAD),
   LEAVE("/mon/ring/leave", GET, HEAD, POST),
   FORGET("/mon/ring/forget", POST),
   ACCEPT_LOSS("/mon/ring/accept-loss", POST),
@@ -213,7 +214,7 @@ public enum Route {
   public RequiredPermission requiredPermission(Call call) {
     return switch (this) {
       case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredPermission.NOTHING;
-      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS ->
+      case DOMAINS, NODES, LOAD, HEALTH, JOBS, METRICS, RESET_RING, RESET_DOMAINS ->
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES, VERSIONS ->

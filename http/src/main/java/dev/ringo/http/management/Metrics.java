@@ -7,6 +7,7 @@ import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.log.AccessLog;
+import dev.ringo.job.JobStatus;
 import dev.ringo.model.NodeStatus;
 import dev.ringo.model.RemovalStatus;
 import dev.ringo.monitoring.ClusterHealth;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Metrics for Prometheus: the gateway's requests, the storage of this node, the health of the
@@ -155,6 +157,7 @@ public final class Metrics {
               copy -> copy.lag().isPresent() ? (double) copy.lag().getAsLong() : Double.NaN);
 
   private volatile List<NodeName> slowStores = List.of();
+  private volatile List<JobStatus> jobs = List.of();
 
   private final Gauge certificateRemaining =
       gauge(
@@ -230,6 +233,19 @@ public final class Metrics {
         .labelNames("node")
         .callback(gauge -> slowStores.forEach(node -> gauge.call(1, node.toString())))
         .register(registry);
+    jobGauge(
+        "ringo_job_state",
+        "0 idle, 1 working, 2 retrying, 3 stalled, 4 failing",
+        job -> job.state().ordinal());
+    jobGauge("ringo_job_backlog", "Work that a job on this node has left", JobStatus::backlog);
+    jobGauge(
+        "ringo_job_failed_items",
+        "Items whose last attempt failed or was blocked",
+        JobStatus::failed);
+    jobGauge(
+        "ringo_job_last_success_timestamp_seconds",
+        "Time of a job's last successful step, 0 if there was none since the start",
+        job -> job.lastSuccess().orElse(Instant.EPOCH).getEpochSecond());
     gauge("ringo_http_connections_limit", "Maximum number of authenticated connections")
         .set(connections.limit());
     counter("ringo_http_connections_shed", "Connections closed to make room", connections.shed());
@@ -277,6 +293,17 @@ public final class Metrics {
               buffers.forEach((label, of) -> gauge.call(bytes.applyAsDouble(of), label));
               gauge.call((double) ofConnections.getAsLong(), "connections");
             })
+        .register(registry);
+  }
+
+  /** The label is not called {@code job}, which Prometheus sets itself. */
+  private void jobGauge(String name, String help, ToLongFunction<JobStatus> value) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames("name")
+        .callback(
+            gauge -> jobs.forEach(job -> gauge.call((double) value.applyAsLong(job), job.name())))
         .register(registry);
   }
 
@@ -330,7 +357,13 @@ public final class Metrics {
             client.thisNode(timeout),
             (health, node) -> {
               set(health, node.flatMap(NodeStatus::stats));
-              setMetadata(health.metadata(), node.map(NodeStatus::node));
+              Optional<NodeName> self = node.map(NodeStatus::node);
+              setMetadata(health.metadata(), self);
+              jobs =
+                  health.jobs().stream()
+                      .filter(it -> self.equals(Optional.of(it.node())))
+                      .map(ClusterHealth.NodeJob::job)
+                      .toList();
               return ExpositionFormats.init().findWriter(call.header("Accept").orElse(""));
             })
         .thenCombine(buckets.collect(call.caller(), timeout), this::text);

@@ -90,6 +90,11 @@ public final class Monitoring {
         yield () -> status.load(span, spans, timeout);
       }
       case HEALTH -> () -> status.health(call.caller(), lastBackup.time(), timeout);
+      case JOBS ->
+          () ->
+              client
+                  .health(timeout)
+                  .thenApply(it -> Replies.ok(new JobReplies(it, call.caller()).reply(detail)));
       case INVITATION -> Operation.reply(invitation(call));
       case LEAVE ->
           call.isGet()

@@ -221,7 +221,7 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
     RemovalStatus removal = client.removalStatus();
     return new HealthReply(
         health.state().label(),
-        health.summary(),
+        new JobReplies(health, caller).summary(),
         health.nodes(),
         health.unreachable().stream().map(Object::toString).toList(),
         health.missingNodes().stream().map(Status::missing).toList(),
@@ -312,7 +312,7 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
                         nodes, RemovalSafety.risksOfForgetting(health, tables))));
   }
 
-  private static String seconds(Instant time) {
+  static String seconds(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 

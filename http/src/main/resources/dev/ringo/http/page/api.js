@@ -122,6 +122,7 @@ export async function signIn(token) {
 }
 
 export const health = () => json('/mon/ring/health?timeout=2000');
+export const jobs = () => json('/mon/ring/jobs?timeout=2000');
 export const nodes = () => json('/mon/ring/nodes?detail&timeout=2000');
 export const lastMinute = () => json('/mon/ring/load?last=12&timeout=2000');
 export const lastHour = () => json('/mon/ring/load?hour&timeout=2000');

@@ -7,6 +7,7 @@ import { Domain } from './domain.js';
 import { Domains } from './domains.js';
 import { nameIn, time } from './format.js';
 import { Charts } from './charts.js';
+import { Jobs } from './jobs.js';
 import { Nodes } from './nodes.js';
 import { Overview } from './overview.js';
 import { Field, Form, usePoll, errorMessage } from './components.js';
@@ -41,6 +42,7 @@ function Cluster({ health, onChoose }) {
     ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
     ${health.value && html`<${Overview} health=${health.value} />`}
     ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${onChoose} />`}
+    <${Jobs} />
     ${hour.value && html`<${Charts} nodes=${hour.value} />`}`;
 }
 

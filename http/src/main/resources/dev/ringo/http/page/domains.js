@@ -14,7 +14,7 @@ const TYPING_PAUSE_MS = 150;
 /** Describes a domain's replicas. Only a healthy cluster is known to have the configured number. */
 export function replicasOf(domain, health) {
   const configured = domain.replicas === 'all' ? 'every node' : count(domain.replicas);
-  if (health?.state === 'ok') return health.nodes < domain.replicas ? `${health.nodes} of ${configured}` : configured;
+  if (['ok', 'degraded'].includes(health?.state)) return health.nodes < domain.replicas ? `${health.nodes} of ${configured}` : configured;
   const up = health && health.nodes + health.leaving_nodes - health.unreachable.length;
   return up < domain.replicas ? `at most ${count(up)} of ${configured}` : `up to ${configured}`;
 }

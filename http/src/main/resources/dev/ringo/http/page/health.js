@@ -7,6 +7,7 @@ const HEADLINES = {
   ok: 'The cluster is healthy.',
   'node missing': 'All data is fully replicated, but a node is missing.',
   'slow store': 'All data is fully replicated, but a disk is slow.',
+  degraded: 'All data is fully replicated, but a background job needs attention.',
   'under-replicated': 'All data is available, but some is under-replicated.',
   'certificate expired': 'The certificate of a node has expired.',
   'read-only': 'All data can be read, but some nodes reject writes.',

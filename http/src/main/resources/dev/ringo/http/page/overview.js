@@ -22,7 +22,7 @@ function Endpoint({ port }) {
 export const Overview = ({ health }) => html`
   <section aria-label="Overview">
     <dl class="overview">
-      <div><dt>Total data${api.isSignedIn() && ' that you may read'}</dt><dd><${TotalData} key=${health.state} isHealthy=${health.state === 'ok' && health.unreachable.length === 0} /></dd></div>
+      <div><dt>Total data${api.isSignedIn() && ' that you may read'}</dt><dd><${TotalData} key=${health.state} isHealthy=${['ok', 'degraded'].includes(health.state) && health.unreachable.length === 0} /></dd></div>
       <div><dt>S3 endpoint</dt><dd><${Endpoint} port=${health.s3_port} /></dd></div>
     </dl>
   </section>`;

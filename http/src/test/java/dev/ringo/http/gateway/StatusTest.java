@@ -2,7 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.job.JobStatus;
 import dev.ringo.model.NodeReport;
+import dev.ringo.model.NodeStatus;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
@@ -19,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,6 +134,75 @@ final class StatusTest {
             "ringo_cluster_index_pending_replicas 2.0",
             "ringo_cluster_rebuild_remaining_seconds 25.0");
     assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
+  }
+
+  /** Returns a node whose scrub has failed on a chunk of the domain "archive". */
+  static MemberReport scrubbing(NodeName node, JobStatus.State state, long second) {
+    Instant time = Instant.ofEpochSecond(second);
+    JobStatus.Problem denied = new JobStatus.Problem("chunk 0 of archive", "denied", time);
+    List<JobStatus.Problem> problems = state.isHealthy() ? List.of() : List.of(denied);
+    return member(
+        node,
+        List.of(
+            new JobStatus("scrub", state, 5, 1, Optional.of(time), Optional.of(denied), problems)));
+  }
+
+  private static MemberReport member(NodeName node, List<JobStatus> jobs) {
+    NodeHealth health =
+        new NodeHealth(
+            List.of(),
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            Report.NONE,
+            Map.of(),
+            IndexProgress.NONE,
+            RebuildProgress.NONE,
+            Optional.empty(),
+            jobs);
+    return new MemberReport(node, true, false, true, Optional.of(health));
+  }
+
+  @Test
+  void jobsAreSummedOverTheNodesButEachNodeExportsItsOwn() {
+    gateway.ringo.health =
+        List.of(
+            scrubbing(A, JobStatus.State.FAILING, 1), scrubbing(B, JobStatus.State.RETRYING, 2));
+    String problem =
+        "{'node':'%s','item':'chunk 0 of archive','cause':'denied','since':'1970-01-01T00:00:0%dZ'}";
+    assertThat(gateway.get("/mon/ring/jobs").text().replace('"', '\''))
+        .isEqualTo(
+            "{'jobs':[{'name':'scrub','state':'failing','backlog':10,'failed':2,"
+                + "'last_success':'1970-01-01T00:00:02Z','last_error':"
+                + problem.formatted(B, 2)
+                + ",'problems':["
+                + problem.formatted(A, 1)
+                + "]}],'unreachable':[],'not_reporting':[]}");
+    assertThat(gateway.get("/mon/ring/jobs?detail").text().replace('"', '\''))
+        .containsSubsequence(
+            "'node':'" + A + "','state':'failing','backlog':5,",
+            "'node':'" + B + "','state':'retrying','backlog':5,");
+
+    gateway.ringo.nodes =
+        List.of(new NodeStatus(A, true, 512, 0.5, true, B, B, "", "", Optional.empty()));
+    assertThat(gateway.get("/metrics").text())
+        .contains(
+            "ringo_cluster_state{ringo_cluster_state=\"degraded\"} 1",
+            "ringo_job_state{name=\"scrub\"} 4.0",
+            "ringo_job_backlog{name=\"scrub\"} 5.0",
+            "ringo_job_failed_items{name=\"scrub\"} 1.0",
+            "ringo_job_last_success_timestamp_seconds{name=\"scrub\"} 1.0");
+  }
+
+  @Test
+  void nodesWhoseJobsAreUnknownAreNamed() {
+    gateway.ringo.health =
+        List.of(member(A, List.of()), new MemberReport(B, true, false, true, Optional.empty()));
+    assertThat(gateway.get("/mon/ring/jobs").text().replace('"', '\''))
+        .isEqualTo("{'jobs':[],'unreachable':['%s'],'not_reporting':['%s']}", B, A);
   }
 
   @Test
@@ -246,6 +318,7 @@ final class StatusTest {
         "docs/operations/add-and-remove-nodes.md",
         "docs/operations/damaged-data.md",
         "docs/operations/disk-full.md",
+        "docs/operations/jobs.md",
         "docs/operations/monitor.md",
         "docs/operations/most-nodes-lost.md",
         "docs/operations/replace-a-machine.md"

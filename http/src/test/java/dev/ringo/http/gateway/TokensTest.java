@@ -24,6 +24,7 @@ import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.management.Monitoring;
+import dev.ringo.job.JobStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -203,6 +204,21 @@ final class TokensTest {
             textOf(admitted(create("stranger", "read=other"), "/mon/ring/scrub", monitoring::of))
                 .join())
         .contains("\"unfound\":[]");
+  }
+
+  @Test
+  void theItemsOfJobsAreNamedOnlyToThoseWhoMayReadAll() {
+    FakeRingo failing = new FakeRingo();
+    failing.health = List.of(StatusTest.scrubbing(FakeRingo.NODE, JobStatus.State.FAILING, 1));
+    Monitoring monitoring = new Monitoring(failing, null, true, node.system.settings().config());
+    String outsider = create("outsider", "read=other");
+    for (String path : List.of("/mon/ring/jobs", "/mon/ring/health")) {
+      assertThat(textOf(admitted(admin, path, monitoring::of)).join())
+          .contains("archive", "denied");
+      assertThat(textOf(admitted(outsider, path, monitoring::of)).join())
+          .contains("scrub", "failing")
+          .doesNotContain("archive", "denied");
+    }
   }
 
   @Test

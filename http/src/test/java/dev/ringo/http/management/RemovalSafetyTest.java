@@ -59,6 +59,7 @@ final class RemovalSafetyTest {
         Optional.empty(),
         MetadataHealth.UNKNOWN,
         List.of(),
+        List.of(),
         List.of());
   }
 

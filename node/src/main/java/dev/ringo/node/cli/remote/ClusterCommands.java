@@ -41,8 +41,7 @@ public final class ClusterCommands {
 
   @Command(
       name = "status",
-      description =
-          "Prints the state of the cluster. Exits with 1 unless all data is fully" + " replicated.",
+      description = "Prints the state of the cluster. Exits with 1 unless it is ok.",
       footer = {
         "  ringo status",
         "  ringo status --json | jq .state",
