@@ -60,10 +60,6 @@ public final class JobQueue<K> {
   private final Map<K, Failure> failures = new LinkedHashMap<>();
 
   private Optional<K> inProgress = Optional.empty();
-
-  /** Whether the item in progress was removed during its step. */
-  private boolean isRemoved;
-
   private long started;
   private long advanced;
   private Optional<Instant> lastSuccess = Optional.empty();
@@ -91,11 +87,10 @@ public final class JobQueue<K> {
   }
 
   /**
-   * Forgets an item that is no longer needed, and its failure. A step in progress continues, but
-   * does not bring the item back.
+   * Forgets an item that is no longer needed, and its failure. A step in progress continues, and
+   * its outcome may schedule the item again.
    */
   public synchronized void remove(K item) {
-    isRemoved |= inProgress.equals(Optional.of(item));
     due.remove(item);
     timers.remove(item);
     failures.remove(item);
@@ -148,7 +143,6 @@ public final class JobQueue<K> {
   synchronized Optional<K> begin() {
     started = now();
     advanced = started;
-    isRemoved = false;
     due.addAll(timers.poll(started, Integer.MAX_VALUE));
     inProgress = due.stream().findFirst();
     inProgress.ifPresent(due::remove);
@@ -163,9 +157,13 @@ public final class JobQueue<K> {
     }
     K item = inProgress.orElseThrow();
     inProgress = Optional.empty();
+    if (step instanceof Step.Unfinished unfinished) {
+      addAfter(item, unfinished.delay());
+      return;
+    }
     failures.remove(item);
     lastSuccess = Optional.of(Instant.now());
-    if (step instanceof Step.After after && !isRemoved) {
+    if (step instanceof Step.After after) {
       addAfter(item, after.delay());
     }
   }
@@ -191,11 +189,10 @@ public final class JobQueue<K> {
             // Waiting is no failed attempt, so one timeout after a long wait changes nothing.
             isBlocked ? 0 : before.attempts() + 1,
             Math.min(ceiling, Math.max(MIN_BACKOFF, 2 * before.backoff())));
-    if (!isRemoved) {
-      failures.put(item, failure);
-      schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
-      lastError = Optional.of(problem(describe(item, job), cause, now));
-    }
+    failures.put(item, failure);
+    schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
+    lastError =
+        Optional.of(new Problem(describe(item, job), cause, Instant.now(), Optional.empty()));
     return failure;
   }
 
@@ -207,7 +204,7 @@ public final class JobQueue<K> {
     State worst = failures.isEmpty() ? State.IDLE : State.RETRYING;
     if (inProgress.isPresent() && now - advanced >= settings.stalledAfter().toNanos()) {
       worst = State.STALLED;
-      problems.add(problem(describe(inProgress.get(), job), "no progress", advanced));
+      problems.add(problem(describe(inProgress.get(), job), "no progress", advanced, settings));
     }
     for (Map.Entry<K, Failure> failed : failures.entrySet()) {
       K item = failed.getKey();
@@ -218,7 +215,8 @@ public final class JobQueue<K> {
       if (!state.isHealthy() && (isWorse || problems.size() < MAX_REPORTED)) {
         problems.add(
             isWorse ? 0 : problems.size(),
-            problem(describe(item, job), failed.getValue().cause, failed.getValue().first));
+            problem(
+                describe(item, job), failed.getValue().cause, failed.getValue().first, settings));
       }
     }
     long backlog = job.backlog(queued);
@@ -229,7 +227,9 @@ public final class JobQueue<K> {
   /** Judges only by attempts that were made, so a failure that the next one cures has no effect. */
   private static State stateOf(Failure failure, JobSettings settings) {
     long nanos = failure.last() - failure.first();
-    if (failure.attempts() >= PERSISTENT_ATTEMPTS && nanos >= settings.failingAfter().toNanos()) {
+    if (isDenied(failure.cause())
+        || (failure.attempts() >= PERSISTENT_ATTEMPTS
+            && nanos >= settings.failingAfter().toNanos())) {
       return State.FAILING;
     }
     return nanos >= settings.stalledAfter().toNanos() ? State.STALLED : State.RETRYING;
@@ -244,8 +244,17 @@ public final class JobQueue<K> {
     }
   }
 
-  private Problem problem(String item, String cause, long since) {
-    return new Problem(item, cause, Instant.now().minusNanos(now() - since));
+  /** No retry cures missing permissions. */
+  private static boolean isDenied(String cause) {
+    return cause.contains("Permission denied") || cause.contains("AccessDeniedException");
+  }
+
+  private Problem problem(String item, String cause, long since, JobSettings settings) {
+    return new Problem(
+        item,
+        cause,
+        Instant.now().minusNanos(now() - since),
+        Optional.of(settings.grantAccess()).filter(any -> isDenied(cause)));
   }
 
   /** Returns the nanoseconds since the queue's creation. */

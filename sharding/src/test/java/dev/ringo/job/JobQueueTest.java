@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Drives a queue as its runner does, with a clock that the test advances. */
 final class JobQueueTest {
-  private static final JobSettings SETTINGS = new JobSettings(ofMinutes(1), ofHours(2));
+  private static final JobSettings SETTINGS = new JobSettings(ofMinutes(1), ofHours(2), "chown");
   private static final Job<String> JOB = item -> Step.DONE;
 
   /** Wraps around during most tests, as {@link System#nanoTime} may. */
@@ -138,6 +138,18 @@ final class JobQueueTest {
   }
 
   @Test
+  void aDeniedItemIsFailingAtOnceAndUntilAnAttemptHasFinished() {
+    queue.add("a");
+    begin();
+    queue.fail("file (Permission denied)", JOB);
+    end(Step.UNFINISHED);
+    assertThat(status().state()).isEqualTo(State.FAILING);
+    assertThat(status().problems().get(0).remedy()).contains("chown");
+    end(Step.DONE);
+    assertThat(status().state()).isEqualTo(State.IDLE);
+  }
+
+  @Test
   void aBlockedItemStallsOnlyAfterHours() {
     queue.add("a");
     for (int i = 0; i < 100; i++) {
@@ -252,29 +264,14 @@ final class JobQueueTest {
   }
 
   @Test
-  void anItemThatIsRemovedDuringItsStepStaysRemoved() {
+  void aStepThatRemovesItsItemAndIsBlockedWaitsAnew() {
     queue.add("a");
+    end(Step.blocked("one erasure"));
+    pass(ofHours(3));
     begin();
     queue.remove("a");
-    queue.fail("its files are gone", JOB);
-    assertThat(status().state()).isEqualTo(State.IDLE);
-    assertNothingIsScheduled();
-
-    queue.add("a");
-    begin();
-    queue.remove("a");
-    queue.end(Step.MORE, JOB);
-    assertNothingIsScheduled();
-  }
-
-  @Test
-  void anItemThatIsRemovedAndAddedDuringItsStepGetsAnotherStep() {
-    queue.add("a");
-    begin();
-    queue.remove("a");
-    queue.add("a");
-    queue.end(Step.DONE, JOB);
-    fail(Duration.ZERO);
-    assertThat(queue.failed()).containsExactly("a");
+    queue.end(Step.blocked("another erasure"), JOB);
+    assertThat(status().state()).isEqualTo(State.RETRYING);
+    assertThat(delay()).isEqualTo(ofSeconds(1));
   }
 }

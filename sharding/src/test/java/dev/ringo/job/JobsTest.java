@@ -29,7 +29,7 @@ final class JobsTest {
       ActorSystem.create(
           Behaviors.empty(),
           "jobs",
-          ConfigFactory.parseString("akka.actor.provider = local, ringo.jobs.failing-after = 1 ms")
+          ConfigFactory.parseString("akka.actor.provider = local")
               .withFallback(ConfigFactory.load()));
   private final Jobs jobs = new Jobs(system);
   private final JobQueue<String> queue = new JobQueue<>();

@@ -128,7 +128,8 @@ final class ClusterHealthTest {
   }
 
   private static NodeHealth scrubbing(JobStatus.State state) {
-    JobStatus.Problem denied = new JobStatus.Problem("a chunk", "Permission denied", Instant.EPOCH);
+    JobStatus.Problem denied =
+        new JobStatus.Problem("a chunk", "broken", Instant.EPOCH, Optional.empty());
     JobStatus scrub =
         new JobStatus(
             "scrub",
@@ -145,8 +146,7 @@ final class ClusterHealthTest {
   void theClusterIsDegradedWhileAJobKeepsFailing() {
     ClusterHealth failing = health(IDLE, scrubbing(JobStatus.State.FAILING));
     assertThat(failing.state()).isEqualTo(State.DEGRADED);
-    assertThat(failing.summary())
-        .contains("scrub keeps failing", "1@h", "a chunk: Permission denied");
+    assertThat(failing.summary()).contains("scrub keeps failing", "1@h", "a chunk: broken");
     assertThat(failing.since()).contains(Instant.EPOCH);
     advises(failing, "./ringo jobs", "operations/jobs");
     assertThat(health(scrubbing(JobStatus.State.STALLED)).state()).isEqualTo(State.DEGRADED);

@@ -83,12 +83,16 @@ record JobReplies(ClusterHealth health, Caller caller) {
   private JobsReply.Problem problem(NodeJob on, Problem problem) {
     Problem shown = visible(problem);
     return new JobsReply.Problem(
-        on.node().toString(), shown.item(), shown.cause(), Status.seconds(shown.since()));
+        on.node().toString(),
+        shown.item(),
+        shown.cause(),
+        Status.seconds(shown.since()),
+        shown.remedy());
   }
 
   private Problem visible(Problem problem) {
     return caller.may(Permission.READ, Optional.empty())
         ? problem
-        : new Problem(HIDDEN_ITEM, HIDDEN_CAUSE, problem.since());
+        : new Problem(HIDDEN_ITEM, HIDDEN_CAUSE, problem.since(), Optional.empty());
   }
 }

@@ -17,5 +17,6 @@ public record JobsReply(List<Row> jobs, List<String> unreachable, List<String> n
       Optional<Problem> lastError,
       List<Problem> problems) {}
 
-  public record Problem(String node, String item, String cause, String since) {}
+  public record Problem(
+      String node, String item, String cause, String since, Optional<String> remedy) {}
 }

@@ -139,7 +139,8 @@ final class StatusTest {
   /** Returns a node whose scrub has failed on a chunk of the domain "archive". */
   static MemberReport scrubbing(NodeName node, JobStatus.State state, long second) {
     Instant time = Instant.ofEpochSecond(second);
-    JobStatus.Problem denied = new JobStatus.Problem("chunk 0 of archive", "denied", time);
+    JobStatus.Problem denied =
+        new JobStatus.Problem("chunk 0 of archive", "denied", time, Optional.empty());
     List<JobStatus.Problem> problems = state.isHealthy() ? List.of() : List.of(denied);
     return member(
         node,

@@ -70,6 +70,7 @@ public final class JobsCommand {
         lines.add(
             "problem: %s on %s since %s: %s: %s"
                 .formatted(job.name(), it.node(), it.since(), it.item(), it.cause()));
+        it.remedy().ifPresent(command -> lines.add("    " + command));
       }
     }
     reply.unreachable().forEach(node -> lines.add("unknown: " + node + " does not answer"));

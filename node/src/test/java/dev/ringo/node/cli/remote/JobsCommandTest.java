@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class JobsCommandTest {
 
   private static final String PROBLEM =
-      "{'node':'a@h','item':'chunk 0','cause':'denied','since':'noon'}";
+      "{'node':'a@h','item':'chunk 0','cause':'denied','since':'noon','remedy':'chown'}";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -46,7 +46,8 @@ final class JobsCommandTest {
             + PROBLEM
             + "]}]}";
     CommandRun run = jobs("", reply);
-    assertThat(run.out()).endsWith("problem: scrub on a@h since noon: chunk 0: denied\n");
+    assertThat(run.out())
+        .endsWith("problem: scrub on a@h since noon: chunk 0: denied\n    chown\n");
     assertThat(run.code()).isOne();
     CommandRun json = jobs("--json", reply);
     assertThat(json.out().strip()).isEqualTo(reply.replace('\'', '"'));
