@@ -72,7 +72,7 @@ final class DocumentedCommandsIT {
 
   /** Matches commands after which nodes are still as new. */
   private static final Pattern MONITORING =
-      Pattern.compile("\\./ringo status.*|curl -s .*/(mon/ring/health|metrics|ready)\\b.*");
+      Pattern.compile("\\./ringo (status|jobs).*|curl -s .*/(mon/ring/health|metrics|ready)\\b.*");
 
   /** Deletes all domains and tables. */
   private static final String DELETE_ALL =
