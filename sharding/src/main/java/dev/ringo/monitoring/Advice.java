@@ -223,7 +223,7 @@ public record Advice(String works, String todo, String command, String page) {
           "Restart the missing nodes with their disks to recover without data loss. Continue without them only if their disks are permanently lost: this command shows what would be lost.",
           "./ringo forget " + String.join(" ", awaited),
           MOST_LOST);
-    } else if (health.unavailable() > health.outage().causes().undecodable()) {
+    } else if (health.unavailable() > health.outage().undecodable()) {
       return new Advice(
           "Bring back a disk with an intact in-sync replica. If there is none, continue from what the remaining replicas can read, and then run 'ringo salvage' on their nodes' directories.",
           "./ringo accept-loss DOMAIN",

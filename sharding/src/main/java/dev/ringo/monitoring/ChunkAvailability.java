@@ -38,10 +38,9 @@ public record ChunkAvailability(
   /**
    * The totals over the chunks of all domains and tables. See {@link ClusterHealth} for the counts.
    *
-   * @param offline the first chunk of each domain or table with a missing or unavailable one
+   * @param offline the domains and tables with a missing or unavailable chunk
    * @param awaited the absent stores that those chunks wait for
    * @param weak the placements of the incomplete chunks
-   * @param undecodable the number of offline chunks that are coded, and have too few fragments
    */
   public record Totals(
       int targetReplicas,
@@ -50,10 +49,16 @@ public record ChunkAvailability(
       long incomplete,
       long unavailable,
       long lone,
-      List<ChunkInfo> offline,
+      List<Offline> offline,
       List<StoreId> awaited,
-      Set<Placement> weak,
-      long undecodable) {}
+      Set<Placement> weak) {}
+
+  /**
+   * The offline chunks of the domain or table with a first chunk.
+   *
+   * @param undecodable those of them that are coded and have a replica, but too few fragments
+   */
+  public record Offline(ChunkInfo first, long chunks, long undecodable) {}
 
   /**
    * The condition of a chunk.
@@ -68,17 +73,18 @@ public record ChunkAvailability(
       List<StoreId> awaited,
       int target,
       boolean isOffline,
+      boolean isUndecodable,
       boolean isIncomplete) {}
 
   /** Numbers of chunks. Adding a negative number takes chunks back. */
   private static final class Sums {
     final Map<Integer, Long> targets = new HashMap<>();
     final Map<DomainName, Long> offline = new HashMap<>();
+    final Map<DomainName, Long> undecodable = new HashMap<>();
     final Map<StoreId, Long> awaited = new HashMap<>();
     final Map<Placement, Long> weak = new HashMap<>();
     long present;
     long missing;
-    long undecodable;
     long unavailable;
     long lone;
 
@@ -94,7 +100,6 @@ public record ChunkAvailability(
         if (condition.isIncomplete) {
           weak.merge(condition.placement, chunks, Long::sum);
         }
-        undecodable += (condition.isOffline && condition.placement.k() > 1) ? chunks : 0;
         unavailable += condition.isOffline ? chunks : 0;
         lone += (condition.complete == 1 && condition.target > 1) ? chunks : 0;
       }
@@ -114,11 +119,15 @@ public record ChunkAvailability(
           lone,
           keysOf(offline)
               .sorted(Comparator.comparing(name -> name.baseName().latin1()))
-              .map(name -> domains.find(name).orElseThrow().first())
+              .map(
+                  name ->
+                      new Offline(
+                          domains.find(name).orElseThrow().first(),
+                          offline.get(name),
+                          undecodable.getOrDefault(name, 0L)))
               .toList(),
           keysOf(awaited).sorted().toList(),
-          keysOf(weak).collect(Collectors.toSet()),
-          undecodable);
+          keysOf(weak).collect(Collectors.toSet()));
     }
 
     private static <K> Stream<K> keysOf(Map<K, Long> counts) {
@@ -170,6 +179,9 @@ public record ChunkAvailability(
                 return condition.isOffline;
               })
           .forEach(sums::addOffline);
+      if (sums.unavailable > 0) {
+        sums.undecodable.putAll(counts.count(it -> judge(it, Optional.empty()).isUndecodable));
+      }
     }
     stores.values().stream()
         .flatMap(report -> report.keySet().stream())
@@ -188,6 +200,9 @@ public record ChunkAvailability(
     sums.add(actual, 1);
     if (actual.isOffline != assumed.isOffline) {
       sums.addOffline(domain.name(), actual.isOffline ? 1 : -1);
+    }
+    if (actual.isUndecodable != assumed.isUndecodable) {
+      sums.undecodable.merge(domain.name(), actual.isUndecodable ? 1L : -1L, Long::sum);
     }
   }
 
@@ -298,6 +313,7 @@ public record ChunkAvailability(
         awaited,
         target,
         isOffline,
+        isOffline && placement.k() > 1 && !survivors.isEmpty(),
         placement.copies(verified) < target || verified.size() < listed.size());
   }
 }

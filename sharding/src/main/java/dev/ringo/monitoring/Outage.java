@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param domains the domains with an offline chunk; the first 100 by name
  * @param tables likewise
+ * @param offline the numbers of offline chunks, for all domains and tables that have any
  * @param awaited the absent stores that offline chunks wait for
  * @param forgotten the names of the forgotten nodes
  * @param forgetVersion changes whenever a node is forgotten; 0 before
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 public record Outage(
     List<DomainName> domains,
     List<DomainName> tables,
+    List<ChunkAvailability.Offline> offline,
     List<AwaitedStore> awaited,
     List<String> forgotten,
     long forgetVersion,
@@ -43,6 +45,7 @@ public record Outage(
           List.of(),
           List.of(),
           List.of(),
+          List.of(),
           0,
           List.of(),
           List.of(),
@@ -50,7 +53,7 @@ public record Outage(
           List.of(),
           Causes.NONE);
 
-  private static final int MAX_NAMED = 100;
+  public static final int MAX_NAMED = 100;
 
   /**
    * A store, and the name of its node.
@@ -61,15 +64,14 @@ public record Outage(
   public record AwaitedStore(StoreId store, String name, boolean isReplaced) {}
 
   /**
-   * Why chunks are incomplete or offline.
+   * Why chunks are incomplete.
    *
    * @param hasAbsentReplica whether an incomplete chunk has a replica on a node that is gone
    * @param shortage what the cluster lacks to place all fragments of an incomplete chunk
-   * @param undecodable the number of offline chunks that are coded, and have too few fragments
    */
-  public record Causes(boolean hasAbsentReplica, Optional<String> shortage, long undecodable) {
+  public record Causes(boolean hasAbsentReplica, Optional<String> shortage) {
 
-    public static final Causes NONE = new Causes(false, Optional.empty(), 0);
+    public static final Causes NONE = new Causes(false, Optional.empty());
 
     private static Causes of(ChunkAvailability.Totals chunks, ClusterImage image, Ring ring) {
       return new Causes(
@@ -79,8 +81,7 @@ public record Outage(
           chunks.weak().stream()
               .filter(it -> it.k() > 1)
               .flatMap(it -> CodingReports.shortage(it.k(), placesFor(it, ring), image).stream())
-              .findFirst(),
-          chunks.undecodable());
+              .findFirst());
     }
 
     /** A full node gets no new fragment, but keeps the one that it has. */
@@ -102,6 +103,7 @@ public record Outage(
     return new Outage(
         offline(chunks, false),
         offline(chunks, true),
+        chunks.offline(),
         chunks.awaited().stream()
             .map(
                 it ->
@@ -124,6 +126,7 @@ public record Outage(
 
   private static List<DomainName> offline(ChunkAvailability.Totals chunks, boolean isTable) {
     return chunks.offline().stream()
+        .map(ChunkAvailability.Offline::first)
         .filter(it -> it.isTable() == isTable)
         .map(it -> it.domain().baseName())
         .limit(MAX_NAMED)
@@ -132,6 +135,11 @@ public record Outage(
 
   private static List<String> sorted(Stream<?> names) {
     return names.map(Object::toString).distinct().sorted().toList();
+  }
+
+  /** Returns the number of coded chunks that have a replica, but too few fragments. */
+  public long undecodable() {
+    return offline.stream().mapToLong(ChunkAvailability.Offline::undecodable).sum();
   }
 
   /** Returns the names of the nodes to bring back, with their old disks. */

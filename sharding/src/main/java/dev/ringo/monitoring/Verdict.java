@@ -280,7 +280,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   private static String whyOffline(ClusterHealth health) {
-    if (health.outage().causes().undecodable() == health.unavailable()) {
+    if (health.outage().undecodable() == health.unavailable()) {
       return "too few fragments are reachable.";
     }
     return health.outage().awaited().isEmpty()

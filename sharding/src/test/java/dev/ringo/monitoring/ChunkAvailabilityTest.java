@@ -9,6 +9,7 @@ import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.monitoring.ChunkAvailability.Offline;
 import dev.ringo.monitoring.ChunkAvailability.Totals;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.Discrepancy.Kind;
@@ -110,7 +111,7 @@ final class ChunkAvailabilityTest {
     report(Z, Kind.CLOSED);
     for (ReplicaId survivor : List.of(X, Z)) {
       assertThat(with(survivor).totals(counts()))
-          .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of(placement()), 0));
+          .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of(placement())));
       assertThat(with(survivor).acceptLoss(image, INFO.domain())).isEmpty();
     }
   }
@@ -122,7 +123,15 @@ final class ChunkAvailabilityTest {
     assertThat(totals)
         .isEqualTo(
             new Totals(
-                3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId()), Set.of(placement()), 0));
+                3,
+                1,
+                0,
+                1,
+                1,
+                0,
+                List.of(new Offline(INFO, 1, 0)),
+                List.of(X.storeId()),
+                Set.of(placement())));
     Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
     assertThat(outage.storesOf(outage.awaitedNodes().get(0)))
         .as("an unregistered store can be forgotten")
@@ -185,10 +194,14 @@ final class ChunkAvailabilityTest {
     assertThat(with(X, Y, Z, all.get(5)).totals(counts()).unavailable()).isZero();
     assertThat(with(X, Y, Z).totals(counts()).unavailable()).isOne();
     assertThat(with(X, Y, Z).acceptLoss(image, INFO.domain())).isEmpty();
+    assertThat(with(X, Y, Z).totals(counts()).offline()).containsExactly(new Offline(INFO, 1, 1));
+    report(X, Kind.MISSING);
+    assertThat(with(X, Y, Z, all.get(5)).totals(counts()).offline())
+        .as("a running node has lost its fragments")
+        .containsExactly(new Offline(INFO, 1, 1));
 
+    discrepancies.clear();
     Map<NodeId, String> hosts = Map.of(X.node(), "a", Y.node(), "b", Z.node(), "c");
-    assertThat(causes(hosts, X, Y, Z).undecodable()).isOne();
-    assertThat(causes(hosts, X, Y, Z, all.get(5)).undecodable()).isZero();
     assertThat(causes(hosts, X, Y, Z, all.get(5)).shortage().orElseThrow())
         .startsWith("4+2 needs 6 nodes");
     assertThat(causes(hosts, all.toArray(ReplicaId[]::new))).isEqualTo(Outage.Causes.NONE);
@@ -210,7 +223,7 @@ final class ChunkAvailabilityTest {
     assertThat(with(Y).acceptLoss(image, INFO.domain())).isEmpty();
     apply(new DomainRecord.AddChunk(INFO.at(2)));
     assertThat(with(X).totals(counts()).missing()).isEqualTo(2);
-    assertThat(with(X).totals(counts()).offline()).containsExactly(INFO);
+    assertThat(with(X).totals(counts()).offline()).containsExactly(new Offline(INFO, 2, 0));
   }
 
   @ParameterizedTest

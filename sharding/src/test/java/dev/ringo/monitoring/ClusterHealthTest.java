@@ -2,6 +2,11 @@ package dev.ringo.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorSystem;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.job.JobStatus;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.ClusterHealth.State;
@@ -15,6 +20,8 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.StoreId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +42,7 @@ final class ClusterHealthTest {
   private static ChunkAvailability.Totals chunks(
       int chunks, int missing, int incomplete, int unavailable) {
     return new ChunkAvailability.Totals(
-        3, chunks, missing, incomplete, unavailable, 0, List.of(), List.of(), Set.of(), 0);
+        3, chunks, missing, incomplete, unavailable, 0, List.of(), List.of(), Set.of());
   }
 
   private static NodeHealth on(Report disk) {
@@ -119,6 +126,62 @@ final class ClusterHealthTest {
         health(chunks(0, 0, 0, 0), IDLE),
         State.OK,
         "The only node is up. It keeps a single copy of all data, which is replicated when other nodes join.");
+  }
+
+  private static NodeHealth scrubbing(JobStatus.State state) {
+    JobStatus.Problem denied =
+        new JobStatus.Problem("a chunk", "broken", Instant.EPOCH, Optional.empty());
+    JobStatus scrub =
+        new JobStatus(
+            "scrub",
+            state,
+            1,
+            1,
+            Optional.of(Instant.EPOCH),
+            Optional.of(denied),
+            state.isHealthy() ? List.of() : List.of(denied));
+    return IDLE.with(Map.of(), Optional.empty(), List.of(scrub));
+  }
+
+  @Test
+  void theClusterIsDegradedWhileAJobKeepsFailing() {
+    ClusterHealth failing = health(IDLE, scrubbing(JobStatus.State.FAILING));
+    assertThat(failing.state()).isEqualTo(State.DEGRADED);
+    assertThat(failing.summary()).contains("scrub keeps failing", "1@h", "a chunk: broken");
+    assertThat(failing.since()).contains(Instant.EPOCH);
+    advises(failing, "./ringo jobs", "operations/jobs");
+    assertThat(health(scrubbing(JobStatus.State.STALLED)).state()).isEqualTo(State.DEGRADED);
+    assertThat(health(chunks(1, 0, 1, 0), scrubbing(JobStatus.State.FAILING)).state())
+        .isEqualTo(State.UNDER_REPLICATED);
+
+    ClusterHealth recovered = health(IDLE, scrubbing(JobStatus.State.RETRYING));
+    assertThat(recovered.state()).isEqualTo(State.OK);
+    assertThat(recovered.advice()).isEmpty();
+  }
+
+  /** Renaming the field gives a report that lacks it, as from 0.2.0, and has an unknown one. */
+  @Test
+  void aReportMayLackItsJobsOrHaveUnknownFields() throws IOException {
+    ActorSystem system =
+        ActorSystem.create(
+            "health",
+            ConfigFactory.parseString("akka.actor.provider = local")
+                .withFallback(ConfigFactory.load()));
+    try {
+      NodeHealth report = scrubbing(JobStatus.State.FAILING);
+      SerializerWithStringManifest serializer =
+          (SerializerWithStringManifest)
+              SerializationExtension.get(system).findSerializerFor(report);
+      byte[] bytes = serializer.toBinary(report);
+      assertThat(serializer.fromBinary(bytes, serializer.manifest(report))).isEqualTo(report);
+      byte[] renamed =
+          new String(bytes, StandardCharsets.ISO_8859_1)
+              .replace("jobs", "news")
+              .getBytes(StandardCharsets.ISO_8859_1);
+      assertThat(serializer.fromBinary(renamed, serializer.manifest(report))).isEqualTo(IDLE);
+    } finally {
+      system.terminate();
+    }
   }
 
   @Test
@@ -226,6 +289,7 @@ final class ClusterHealthTest {
             .toList();
     Outage outage =
         new Outage(
+            List.of(),
             List.of(),
             List.of(),
             List.of(),
@@ -417,6 +481,7 @@ final class ClusterHealthTest {
         new Outage(
             List.of(),
             List.of(),
+            List.of(),
             List.of(new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), gone, false)),
             List.of(),
             0,
@@ -449,6 +514,7 @@ final class ClusterHealthTest {
   /** Returns the health of some nodes, beside the missing ones. */
   private static ClusterHealth because(
       Outage.Causes causes,
+      long undecodable,
       ChunkAvailability.Totals chunks,
       List<NodeHealth> nodes,
       List<String> awaited,
@@ -462,6 +528,11 @@ final class ClusterHealthTest {
         new Outage(
             List.of(),
             List.of(),
+            List.of(
+                new ChunkAvailability.Offline(
+                    new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1),
+                    chunks.unavailable(),
+                    undecodable)),
             awaited.stream()
                 .map(it -> new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), it, false))
                 .toList(),
@@ -476,12 +547,13 @@ final class ClusterHealthTest {
   }
 
   private static ClusterHealth incomplete(Outage.Causes causes, NodeHealth all, String... missing) {
-    return because(causes, chunks(2, 0, 1, 0), List.of(all, all, all), List.of(), missing);
+    return because(causes, 0, chunks(2, 0, 1, 0), List.of(all, all, all), List.of(), missing);
   }
 
   private static ClusterHealth offline(long undecodable, List<String> awaited, String... missing) {
-    Outage.Causes causes = new Outage.Causes(!awaited.isEmpty(), Optional.empty(), undecodable);
-    return because(causes, chunks(2, 0, 1, 1), List.of(IDLE, IDLE, IDLE), awaited, missing);
+    Outage.Causes causes = new Outage.Causes(!awaited.isEmpty(), Optional.empty());
+    return because(
+        causes, undecodable, chunks(2, 0, 1, 1), List.of(IDLE, IDLE, IDLE), awaited, missing);
   }
 
   @Test
@@ -490,7 +562,7 @@ final class ClusterHealthTest {
     assertThat(incomplete(Outage.Causes.NONE, IDLE, UNRELATED).advice()).contains(Advice.WAIT);
     assertThat(incomplete(Outage.Causes.NONE, stalled, UNRELATED).advice())
         .contains(Advice.UNBLOCK);
-    assertThat(incomplete(new Outage.Causes(true, Optional.empty(), 0), stalled, GONE).advice())
+    assertThat(incomplete(new Outage.Causes(true, Optional.empty()), stalled, GONE).advice())
         .map(Advice::page)
         .contains("operations/replace-a-machine");
 
@@ -514,7 +586,7 @@ final class ClusterHealthTest {
 
   @Test
   void aFragmentWithoutAPlaceIsNamedInsteadOfAWaitOrAStall() {
-    Outage.Causes causes = new Outage.Causes(false, Optional.of("zone b has 1"), 0);
+    Outage.Causes causes = new Outage.Causes(false, Optional.of("zone b has 1"));
     for (Activity activity : Activity.values()) {
       ClusterHealth health = incomplete(causes, copying(activity, 0));
       says(
@@ -557,7 +629,7 @@ final class ClusterHealthTest {
 
   @Test
   void writesGoToASingleDiskOnlyIfThereIsNoOther() {
-    var lone = new ChunkAvailability.Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of(), 0);
+    var lone = new ChunkAvailability.Totals(3, 1, 0, 1, 0, 1, List.of(), List.of(), Set.of());
     assertThat(health(lone, IDLE).summary()).endsWith("Writes go to a single disk.");
     assertThat(health(lone, IDLE, IDLE).summary()).doesNotContain("single disk");
   }

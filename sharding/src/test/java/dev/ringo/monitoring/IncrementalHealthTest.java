@@ -10,6 +10,7 @@ import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.monitoring.ChunkAvailability.Offline;
 import dev.ringo.monitoring.ChunkAvailability.Totals;
 import dev.ringo.monitoring.Discrepancy.Kind;
 import dev.ringo.replication.ChunkInfo;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,10 +205,18 @@ final class IncrementalHealthTest {
         all.stream().mapToLong(Totals::incomplete).sum(),
         all.stream().mapToLong(Totals::unavailable).sum(),
         all.stream().mapToLong(Totals::lone).sum(),
-        all.stream().flatMap(it -> it.offline().stream()).distinct().toList(),
+        List.copyOf(
+            all.stream()
+                .flatMap(it -> it.offline().stream())
+                .collect(
+                    Collectors.toMap(
+                        Offline::first,
+                        it -> it,
+                        (a, b) -> new Offline(a.first(), a.chunks() + b.chunks(), 0),
+                        LinkedHashMap::new))
+                .values()),
         all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList(),
-        all.stream().flatMap(it -> it.weak().stream()).collect(Collectors.toSet()),
-        0);
+        all.stream().flatMap(it -> it.weak().stream()).collect(Collectors.toSet()));
   }
 
   private Totals recount(DomainImage domain, ChunkId id) {
@@ -238,14 +248,24 @@ final class IncrementalHealthTest {
       }
     }
     if (readable == 0) {
-      return new Totals(0, 0, 1, 0, 0, 0, List.of(domain.first()), awaited, Set.of(), 0);
+      return new Totals(
+          0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 0)), awaited, Set.of());
     }
     int target = domain.replicaCount();
     int incomplete = verified < Math.max(target, state.replicas().size()) ? 1 : 0;
     int lone = (complete == 1 && target > 1) ? 1 : 0;
     Set<Placement> weak = incomplete > 0 ? Set.of(Placement.of(state, target)) : Set.of();
     return complete > 0 || mayElect
-        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of(), weak, 0)
-        : new Totals(target, 1, 0, incomplete, 1, lone, List.of(domain.first()), awaited, weak, 0);
+        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of(), weak)
+        : new Totals(
+            target,
+            1,
+            0,
+            incomplete,
+            1,
+            lone,
+            List.of(new Offline(domain.first(), 1, 0)),
+            awaited,
+            weak);
   }
 }

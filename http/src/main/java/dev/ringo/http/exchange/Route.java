@@ -33,6 +33,7 @@ public enum Route {
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),
   CODING("/mon/coding/<domain>", GET, HEAD, POST),
+  REPAIR("/mon/repair/<domain>", POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
   /** The S3 operations, each of which checks its own permission. */
@@ -43,6 +44,7 @@ public enum Route {
   RESET_RING("/mon/ring/reset", GET, HEAD, POST),
   LOAD("/mon/ring/load", GET, HEAD),
   HEALTH("/mon/ring/health", GET, HEAD),
+  JOBS("/mon/ring/jobs", GET, HEAD),
   LEAVE("/mon/ring/leave", GET, HEAD, POST),
   FORGET("/mon/ring/forget", POST),
   ACCEPT_LOSS("/mon/ring/accept-loss", POST),
@@ -108,6 +110,8 @@ public enum Route {
       return REPLICA_COUNT;
     } else if (isNamed(path, Call.CODING) && !hasMore(path, Call.CODING)) {
       return CODING;
+    } else if (isNamed(path, Call.REPAIR) && !hasMore(path, Call.REPAIR)) {
+      return REPAIR;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
@@ -173,6 +177,7 @@ public enum Route {
           RETENTION,
           REPLICA_COUNT,
           CODING,
+          REPAIR,
           STATE,
           PROOF,
           ERASURES,
@@ -196,7 +201,7 @@ public enum Route {
   /** Whether requests read or write values, rather than monitor or administer the cluster. */
   public boolean isForData() {
     return switch (this) {
-      case DOMAIN, VALUES, VERSIONS, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
+      case DOMAIN, VALUES, VERSIONS, REPAIR, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
       default -> false;
     };
   }
@@ -213,7 +218,7 @@ public enum Route {
   public RequiredPermission requiredPermission(Call call) {
     return switch (this) {
       case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredPermission.NOTHING;
-      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS ->
+      case DOMAINS, NODES, LOAD, HEALTH, JOBS, METRICS, RESET_RING, RESET_DOMAINS ->
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES, VERSIONS ->
@@ -221,6 +226,7 @@ public enum Route {
       case RETENTION -> ofName(call, Call.RETENTION, ADMIN);
       case REPLICA_COUNT -> ofName(call, Call.REPLICA_COUNT, ADMIN);
       case CODING -> ofName(call, Call.CODING, ADMIN);
+      case REPAIR -> ofName(call, Call.REPAIR, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

@@ -221,7 +221,7 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
     RemovalStatus removal = client.removalStatus();
     return new HealthReply(
         health.state().label(),
-        health.summary(),
+        new JobReplies(health, caller).summary(),
         health.nodes(),
         health.unreachable().stream().map(Object::toString).toList(),
         health.missingNodes().stream().map(Status::missing).toList(),
@@ -300,6 +300,14 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
     return new HealthReply.Losses(
         readable(tables, caller),
         readable(outage.domains(), caller),
+        outage.offline().stream()
+            .filter(it -> caller.mayRead(it.first().domain().baseName()))
+            .limit(Outage.MAX_NAMED)
+            .map(
+                it ->
+                    new HealthReply.OfflineChunks(
+                        it.first().domain().baseName().toString(), it.chunks(), it.undecodable()))
+            .toList(),
         outage.awaitedNodes(),
         outage.forgotten(),
         outage.criticalZones(),
@@ -312,7 +320,7 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
                         nodes, RemovalSafety.risksOfForgetting(health, tables))));
   }
 
-  private static String seconds(Instant time) {
+  static String seconds(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 

@@ -206,8 +206,7 @@ abstract class FakeStatus extends AbstractRingoClient {
             0,
             List.of(),
             List.of(),
-            Set.of(),
-            0);
+            Set.of());
     return done(ClusterHealth.of(health, List.of(), chunks, outage, MetadataHealth.UNKNOWN));
   }
 

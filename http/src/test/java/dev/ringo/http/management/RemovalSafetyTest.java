@@ -59,6 +59,7 @@ final class RemovalSafetyTest {
         Optional.empty(),
         MetadataHealth.UNKNOWN,
         List.of(),
+        List.of(),
         List.of());
   }
 
@@ -101,6 +102,7 @@ final class RemovalSafetyTest {
         new Outage(
             List.of(),
             List.of(DomainName.of("prices")),
+            List.of(),
             List.of(),
             List.of(),
             0,

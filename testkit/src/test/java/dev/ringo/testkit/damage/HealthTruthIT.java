@@ -54,7 +54,7 @@ final class HealthTruthIT {
   private static final int NODES = 5;
   private static final int MIB = 1 << 20;
   private static final int RESERVE = 16 * MIB;
-  private static final int MAX_VALUE = 2 * MIB;
+  private static final int MAX_VALUE = 6 * MIB;
 
   /** The only node that checks its files often. On the others, only the scrub can find harm. */
   private static final int WATCHFUL = 0;
@@ -80,7 +80,7 @@ final class HealthTruthIT {
   /** The free space that is left on one disk. */
   private enum Disk {
     NEARLY_FULL(RESERVE + MAX_VALUE + MIB / 2),
-    TOO_FULL_FOR_THE_LARGEST_VALUE(RESERVE + MAX_VALUE / 2),
+    TOO_FULL_FOR_THE_LARGEST_VALUE(RESERVE + MIB),
     COMPLETELY_FULL(0);
 
     private final int freeBytes;
@@ -222,7 +222,7 @@ final class HealthTruthIT {
     for (Round round : rounds) {
       List<Row> own = new ArrayList<>();
       for (Harm harm : round.harms) {
-        own.add(new Row(harm, create(harm.target(), round.isScrubbed)));
+        own.add(new Row(harm, create(harm, round.isScrubbed)));
       }
       rows.add(own);
     }
@@ -246,9 +246,9 @@ final class HealthTruthIT {
   }
 
   /** Parity goes to the nodes that had no replica, so a watchful one must not begin with one. */
-  private KnownChunk create(Target target, boolean isScrubbed) throws IOException {
+  private KnownChunk create(Harm harm, boolean isScrubbed) throws IOException {
     for (int attempt = 0; attempt < 50; attempt++) {
-      KnownChunk chunk = new KnownChunk(target, "known-" + names++, nodes, seed);
+      KnownChunk chunk = new KnownChunk(harm, "known-" + names++, nodes, seed);
       chunk.create(nodes.client(0));
       if (isScrubbed
           || chunk.find(Part.DIRECTORY).stream().noneMatch(it -> nodes.nodeOf(it) == WATCHFUL)) {
@@ -411,6 +411,8 @@ final class HealthTruthIT {
         }
       }
       nodes.client(filled).ok("PUT", "/mon/s3/largest/" + names++, "x".repeat(MAX_VALUE));
+      // This closes its chunk. An open one would leave a disk that is filled later, and free space.
+      nodes.client(filled).ok("PUT", "/mon/s3/largest/small", "x");
       for (Row row : intact) {
         row.chunk.checkRequests(nodes.client(random.nextInt(NODES)));
       }

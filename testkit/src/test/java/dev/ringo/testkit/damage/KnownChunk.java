@@ -36,6 +36,7 @@ final class KnownChunk {
   private static final int SLOTS = 5;
 
   private final Target target;
+  private final Part harmed;
   private final String name;
   private final UnprivilegedNodes nodes;
   private final Random random;
@@ -46,8 +47,9 @@ final class KnownChunk {
 
   private String directory = "";
 
-  KnownChunk(Target target, String name, UnprivilegedNodes nodes, long seed) {
-    this.target = target;
+  KnownChunk(Harm harm, String name, UnprivilegedNodes nodes, long seed) {
+    this.target = harm.target();
+    this.harmed = harm.part();
     this.name = name;
     this.nodes = nodes;
     this.random = new Random(seed ^ name.hashCode());
@@ -108,7 +110,11 @@ final class KnownChunk {
         fragments.put(file.getFileName().toString(), read(file));
       }
     }
-    TestCluster.await().alias(name).until(this::faults, List::isEmpty);
+    // The heads of an open chunk may be buffered until it is scrubbed.
+    if (harmed != Part.HEADS) {
+      TestCluster.await().alias(name).until(this::faults, List::isEmpty);
+    }
+    TestCluster.await().alias(name).until(() -> find(harmed).size() > 1);
   }
 
   private List<Path> fragmentFiles() {
@@ -197,18 +203,20 @@ final class KnownChunk {
         return Optional.of("lacks " + it.getKey());
       }
     }
-    return target
-        .parts()
-        .filter(part -> List.of(Part.HEADS, Part.INDEX, Part.SNAPSHOT).contains(part))
-        .filter(part -> files.stream().noneMatch(file -> part.matches(file) && isWhole(part, file)))
-        .map(part -> "has no whole " + part)
-        .findFirst();
+    return isRestored(replica) ? Optional.empty() : Optional.of("lacks its whole " + harmed);
   }
 
-  /** Checks a derived file only for its length, since its bytes differ between the replicas. */
-  private boolean isWhole(Part part, Path file) {
-    long longest = find(part).stream().mapToLong(it -> it.toFile().length()).max().orElse(0);
-    return target == Target.TABLE || 3 * file.toFile().length() > 2 * longest;
+  /**
+   * Checks a derived file only if it is the harmed one, since a new replica may write it later. The
+   * snapshot of a domain's replica only shortens a start, and is not restored.
+   */
+  private boolean isRestored(Path replica) throws IOException {
+    if (harmed == Part.HEADS) {
+      return values.keySet().stream().allMatch(read(replica.resolve("heads"))::contains);
+    }
+    long length = replica.resolve("index").toFile().length();
+    return harmed != Part.INDEX
+        || (length > 0 && find(Part.INDEX).stream().allMatch(it -> it.toFile().length() <= length));
   }
 
   /** Gets all values, and puts and gets a new one. */

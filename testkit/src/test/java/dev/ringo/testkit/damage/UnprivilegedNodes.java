@@ -62,7 +62,7 @@ final class UnprivilegedNodes implements AutoCloseable {
   void add(NodeId id, List<String> settings) throws IOException {
     int node = nodes.size();
     String disk = Files.createDirectory(root.resolve("disk" + node)).toString();
-    ProcessBuilder mount = new ProcessBuilder("mount", "-t", "tmpfs", "-osize=192m", "ringo", disk);
+    ProcessBuilder mount = new ProcessBuilder("mount", "-t", "tmpfs", "-osize=256m", "ringo", disk);
     assumeTrue(
         SystemCommand.succeeds(mount, root.resolve("mount.log"), Duration.ofMinutes(1)),
         "a file system can be mounted");
@@ -92,7 +92,7 @@ final class UnprivilegedNodes implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:ReservedCodeCacheSize=192m",
+                "-XX:ReservedCodeCacheSize=256m",
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",

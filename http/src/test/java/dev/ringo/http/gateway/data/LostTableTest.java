@@ -50,7 +50,7 @@ final class LostTableTest {
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),
         List.of(),
-        new ChunkAvailability.Totals(3, 1, 0, 0, unavailable, 0, List.of(), List.of(), Set.of(), 0),
+        new ChunkAvailability.Totals(3, 1, 0, 0, unavailable, 0, List.of(), List.of(), Set.of()),
         Outage.NONE,
         MetadataHealth.UNKNOWN);
   }
