@@ -396,10 +396,20 @@ public final class FileJournal extends AsyncWriteJournal {
       ClassicActorSystemProvider system, String persistenceId, long sequenceNumber) {
     JournalFiles files = JournalFiles.get(system);
     DataFile file = files.of(persistenceId);
-    CompletionStage<Void> deleted = files.committer().delete(file, sequenceNumber);
-    return sequenceNumber == Long.MAX_VALUE
-        ? deleted.thenRun(() -> files.openToRead().releaseReadersOf(file.path()))
-        : deleted;
+    if (sequenceNumber < Long.MAX_VALUE) {
+      return files.committer().delete(file, sequenceNumber);
+    }
+    // The deletion is recorded in the file, so one that was removed from outside must be recreated.
+    return files
+        .committer()
+        .run(
+            () -> {
+              if (Files.notExists(file.path())) {
+                file.refill();
+              }
+            })
+        .thenCompose(done -> files.committer().delete(file, sequenceNumber))
+        .thenRun(() -> files.openToRead().releaseReadersOf(file.path()));
   }
 
   /**

@@ -282,6 +282,20 @@ final class FileSnapshotsTest {
     assertThat(files.of(WrittenEvents.ID).highest()).isEqualTo(2);
   }
 
+  @Test
+  void allEventsCanBeDeletedAfterTheirDirectoryWasRemoved() throws Exception {
+    JournalFiles files = JournalFiles.get(system);
+    WrittenEvents.write(files, new Random(1), 9);
+    files.committer().run(files.of(WrittenEvents.ID)::close).join();
+    Files.move(directory(), directory().resolveSibling("removed"));
+
+    FileJournal.deleteUpTo(system, WrittenEvents.ID, Long.MAX_VALUE).toCompletableFuture().join();
+    FileJournal.deleteEmpty(system, WrittenEvents.ID).toCompletableFuture().join();
+
+    assertThat(directory()).doesNotExist();
+    assertThat(FileJournal.writeFailure(system)).isEmpty();
+  }
+
   /** The entries that it brings may have been erased since they were fetched. */
   @Test
   void aRepairThatBecomesObsoleteWhileQueuedIsNotWritten() throws Exception {
