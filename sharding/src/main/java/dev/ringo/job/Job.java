@@ -26,6 +26,11 @@ public interface Job<K> {
     return item.toString();
   }
 
+  /** Whether an exception only means that the item has to wait, like {@link Step#blocked}. */
+  default boolean isBlockedBy(Exception failure) {
+    return false;
+  }
+
   /** Whether the job pauses for as long as it has worked. Asked again whenever an item is added. */
   default boolean isPaced() {
     return true;

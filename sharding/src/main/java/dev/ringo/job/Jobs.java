@@ -149,7 +149,11 @@ public final class Jobs {
       try {
         queue.end(job.step(item), job);
       } catch (IOException | RuntimeException e) {
-        log(item, e, queue.fail(causeOf(e), job));
+        if (job.isBlockedBy(e)) {
+          queue.end(Step.blocked(causeOf(e)), job);
+        } else {
+          log(item, e, queue.fail(causeOf(e), job));
+        }
       }
       long end = System.nanoTime();
       unpausedNanos += end - start;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.job.Jobs;
 import io.netty.channel.EventLoopGroup;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class EventLoopsTest {
   private static WeakReference<?> terminatedSystem() {
     ActorTestKit kit = ActorTestKit.create(KIT.system().settings().config());
     EventLoops.of(kit.system());
-    BackgroundTask.repeat(kit.system(), "sleeper", Duration.ofHours(1), () -> {});
+    new Jobs(kit.system()).repeat("sleeper", Duration.ofHours(1), () -> {});
     kit.shutdownTestKit();
     return new WeakReference<>(kit.system().classicSystem());
   }

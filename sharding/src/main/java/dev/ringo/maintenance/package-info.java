@@ -1,0 +1,2 @@
+/** What the maintenance jobs in the subpackages share. */
+package dev.ringo.maintenance;
