@@ -68,13 +68,9 @@ public final class DeadEntries {
    * put passes here, so most are ruled out without parsing their metadata.
    */
   public static boolean isBookkeeping(EntryScan scan) {
-    Predicate<Frame> mayMatch =
-        metadata ->
-            scan.frame().valueLength() == 0
-                || new String(metadata.value(), ISO_8859_1).contains(EntryKind.MANIFEST.name());
     try {
       return scan.metadataFrame()
-          .filter(mayMatch)
+          .filter(metadata -> scan.frame().valueLength() == 0 || isNeverRemoved(metadata))
           .filter(
               metadata ->
                   switch (Attributes.of(MetadataCodec.fromFrame(metadata)).kind()) {
@@ -83,6 +79,20 @@ public final class DeadEntries {
                     case VALUE, MARKER, PART, UPLOAD -> false;
                   })
           .isPresent();
+    } catch (DamagedEntryException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether the value after a metadata frame stays even when its entry is dead, as only that of a
+   * manifest does. Damage to it would be permanent, because no later put could supersede it.
+   */
+  public static boolean isNeverRemoved(Frame metadata) {
+    try {
+      // Every put passes here, so parse only metadata that contains the name of the kind.
+      return new String(metadata.value(), ISO_8859_1).contains(EntryKind.MANIFEST.name())
+          && Attributes.of(MetadataCodec.fromFrame(metadata)).kind() == EntryKind.MANIFEST;
     } catch (DamagedEntryException | IllegalArgumentException e) {
       return false;
     }

@@ -4,13 +4,13 @@ import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Hole;
+import dev.ringo.objects.DeadEntries;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +44,10 @@ record Heads(long file, long from, long to, byte[] deflated) {
     private final long from;
     private final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
     private long to;
-    private boolean isManifest;
+
+    /** Whether the value of the current entry is copied too. */
+    private boolean copiesValue;
+
     private boolean isInEntry;
 
     Builder(long from) {
@@ -55,19 +58,16 @@ record Heads(long file, long from, long to, byte[] deflated) {
     /** Adds the frame at an index, which must be intact except for an inline value. */
     void add(byte[] bytes, int at) {
       Frame frame = new Frame(bytes, at);
-      // A manifest stays even when it is dead, so no later put could supersede its hole.
-      boolean isWhole = !Hole.isPossibleIn(frame) || (isManifest && frame.isIntact());
+      boolean isWhole = !Hole.isPossibleIn(frame) || (copiesValue && frame.isIntact());
       int omitted = isWhole ? 0 : frame.valueLength();
       pieces.write(isWhole ? 1 : 0);
       pieces.write(bytes, at, frame.length() - omitted - Frame.MAGIC_BYTES);
       to += frame.length();
       isInEntry = !frame.endsEntry();
-      // Cheaper than parsing, and a false match only copies one more value.
-      isManifest =
+      copiesValue =
           frame.has(Frame.VALUE_METADATA)
-              ? new String(bytes, at, frame.length(), StandardCharsets.ISO_8859_1)
-                  .contains("\"MANIFEST\"")
-              : (isManifest && isInEntry);
+              ? DeadEntries.isNeverRemoved(frame)
+              : (copiesValue && isInEntry);
     }
 
     long to() {
