@@ -67,6 +67,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           IndexDamaged,
           BlobPulled,
           Erased,
+          Reindex,
           BeginRewrite,
           InstallRewrite,
           RewriteInstalled,
@@ -140,11 +141,14 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /**
    * Notification that entries were erased in the replica's file.
    *
-   * @param bytes size of each erased entry, by file offset; empty if the entries are not known
+   * @param bytes size of each erased entry, by file offset
    * @param startNanos the {@link System#nanoTime} before the file was changed
    */
-  public record Erased(Map<Long, Long> bytes, long startNanos) implements Command {
-    public static final Erased UNKNOWN = new Erased(Map.of(), 0);
+  public record Erased(Map<Long, Long> bytes, long startNanos) implements Command {}
+
+  /** Deletes the replica's index file and restarts it, so that it indexes its entries again. */
+  public enum Reindex implements Command {
+    INSTANCE
   }
 
   /** Asks a closed replica on disk for its state, from which the sender writes a new file. */
@@ -352,6 +356,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
         .onCommand(BlobPulled.class, this::onBlobPulled)
         .onCommand(Passivate.class, (state, request) -> onPassivate(request))
         .onCommand(Erased.class, this::onErased)
+        .onCommand(Reindex.class, (state, request) -> readWithoutIndex())
         .onCommand(RewriteSnapshot.class, (state, request) -> onRewriteSnapshot(state))
         .onCommand(BeginRewrite.class, this::onBeginRewrite)
         .onCommand(InstallRewrite.class, (state, request) -> onInstallRewrite(request))
@@ -421,7 +426,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Effect<PersistedEvent, ReplicaState> onErased(ReplicaState state, Erased erased) {
     boolean isBuilding = index.filter(SealedIndexStore::isBuilding).isPresent();
     // A replica that read its file during the erasure has counted only some of the entries.
-    boolean areCounted = !erased.bytes().isEmpty() && erased.startNanos() - recoveredNanos > 0;
+    boolean areCounted = erased.startNanos() - recoveredNanos > 0;
     if (areCounted && !isBuilding && state.entries().indexInMemory().isPresent()) {
       state.erased(erased.bytes());
       publish(state);
@@ -581,7 +586,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (state.entries().hasIndexFile()
         && FileJournal.wasRestored(context.getSystem(), persistenceId().id())) {
       // The snapshot has kept the replay from finding the holes.
-      context.getSelf().tell(Erased.UNKNOWN);
+      context.getSelf().tell(Reindex.INSTANCE);
     }
     // No append follows if the replica has persisted the final commit index.
     closeIfDue(state);

@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -9,9 +7,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.stream.javadsl.Source;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.host.MetadataLog;
@@ -20,7 +20,6 @@ import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -32,13 +31,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the cluster's erasures to the node's replicas. After a restart it completes the erasures
@@ -48,23 +43,23 @@ import org.slf4j.LoggerFactory;
  *   metadata log ──> {@link ErasedKeys} ──> {@link ErasurePass} ──> done
  * </pre>
  */
-public final class Eraser {
+public final class Eraser implements Job<Eraser.Task> {
 
   /** The name of the actor that reports a node's progress, the same on every node. */
   public static final String NAME = "ringo-eraser";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  /** Backoff after the first failed pass. It doubles, as a pass may read many replicas. */
-  private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
-
-  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
   /** Maximum time for which erasures wait for the node to load its replicas and its index. */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The items of the job. One pass serves all unfinished erasures. */
+  enum Task {
+    ERASE,
+    REINSTATE
+  }
 
   public sealed interface Command {}
 
@@ -102,18 +97,13 @@ public final class Eraser {
   private final ReplicaActors actors;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
-  private final Semaphore wakeUps = new Semaphore(0);
-
-  /** {@link ErasedKeys#generation} at the last pass, and the backoff after it if it failed. */
-  private volatile long tried;
-
-  private Duration backoff = MIN_BACKOFF;
-  private long backoffUntil;
+  private final JobQueue<Task> queue = new JobQueue<>();
 
   /** The unfinished erasures that only wait for {@link Leftovers}. */
   private final Set<Erasure> searched = new HashSet<>();
 
-  private CompletableFuture<Done> reinstating = completedFuture(Done.done());
+  /** The erasures that have been blocked for the longest time. */
+  private final Set<Erasure> oldestBlocked = new HashSet<>();
 
   private Eraser(MetadataLog log, ClusterView view, Catalog catalog, ReplicaActors actors) {
     this.system = actors.system();
@@ -139,23 +129,36 @@ public final class Eraser {
             .build(),
         NAME,
         Props.empty());
+    eraser.erased.onUnfinished(() -> eraser.queue.add(Task.ERASE));
+    eraser.queue.add(Task.ERASE);
     log.subscribe(
         delta -> {
-          if (eraser.erased.generation() != eraser.tried) {
-            eraser.wakeUps.release();
+          // Only a snapshot can take erasures from the image.
+          if (delta.records().isEmpty()) {
+            eraser.queue.addAfter(Task.REINSTATE, CHECK_INTERVAL);
           }
         });
-    BackgroundTask.repeat(
-        system,
-        NAME,
-        CHECK_INTERVAL,
-        eraser.wakeUps,
-        () -> {
-          eraser.reinstate();
-          synchronized (actors.local().rewriteLock()) {
-            eraser.check();
-          }
-        });
+    eraser.local.jobs().start("erasure", eraser.queue, eraser);
+  }
+
+  @Override
+  public Step step(Task task) throws IOException {
+    return task == Task.ERASE ? erase() : reinstate();
+  }
+
+  @Override
+  public String describe(Task task) {
+    return task == Task.ERASE ? "unfinished erasures" : "erasures that the metadata log has lost";
+  }
+
+  @Override
+  public boolean isPaced() {
+    return false;
+  }
+
+  @Override
+  public long backlog(long queued) {
+    return erased.unfinishedCount();
   }
 
   private Behavior<Command> onGetProgress(GetProgress request) {
@@ -195,40 +198,40 @@ public final class Eraser {
   }
 
   /** Returns erasures to a log that has lost them, for other nodes and for backups. */
-  private void reinstate() {
-    if (reinstating.isDone() && log.status().isPresent()) {
-      List<Erasure> lost = erased.unlogged();
-      if (!lost.isEmpty()) {
-        reinstating =
-            Source.from(lost)
-                .grouped(ErasureRecord.MAX_ERASURES)
-                .mapAsync(1, some -> log.propose(new ErasureRecord.Reinstate(some), LOG_TIMEOUT))
-                .takeWhile(ProposalOutcome.APPLIED::equals)
-                .run(system)
-                .toCompletableFuture();
+  private Step reinstate() {
+    if (log.status().isEmpty()) {
+      return Step.after(CHECK_INTERVAL);
+    }
+    List<Erasure> lost = erased.unlogged();
+    for (int from = 0; from < lost.size(); from += ErasureRecord.MAX_ERASURES) {
+      List<Erasure> some =
+          lost.subList(from, Math.min(lost.size(), from + ErasureRecord.MAX_ERASURES));
+      if (ReplicaActors.await(log.propose(new ErasureRecord.Reinstate(some), LOG_TIMEOUT))
+          != ProposalOutcome.APPLIED) {
+        return Step.blocked("the metadata log has not recorded them");
       }
     }
+    return lost.isEmpty() ? Step.DONE : Step.after(CHECK_INTERVAL);
   }
 
-  private void check() {
-    hints.removeExpired();
-
-    searched.retainAll(erased.unfinished());
-    long learned = erased.generation();
-
-    boolean isNew = learned != tried;
-    boolean isDue = isNew || System.nanoTime() - backoffUntil >= 0;
-    if (isDue && !erased.unfinished().isEmpty() && hasNodeStarted()) {
-      backoff = isNew ? MIN_BACKOFF : backoff.multipliedBy(2);
-      tried = learned;
-      try {
-        new ErasurePass(view, catalog, actors, erased, hints, searched).run();
-      } catch (IOException | RuntimeException e) {
-        backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
-        backoffUntil = System.nanoTime() + backoff.toNanos();
-        LOG.warn("An erasure is incomplete and will be retried in {}: {}", backoff, e.toString());
-      }
+  private Step erase() throws IOException {
+    if (erased.unfinishedCount() == 0) {
+      return Step.DONE;
+    } else if (!hasNodeStarted()) {
+      return Step.after(CHECK_INTERVAL);
     }
+    Step step;
+    synchronized (local.rewriteLock()) {
+      searched.retainAll(erased.unfinished());
+      step = new ErasurePass(view, catalog, actors, hints, searched, queue::onProgress).run();
+    }
+    oldestBlocked.retainAll(searched);
+    if (oldestBlocked.isEmpty() && step instanceof Step.Blocked) {
+      // Restart the clock, because overlapping waits of different erasures are no stall.
+      queue.remove(Task.ERASE);
+      oldestBlocked.addAll(searched);
+    }
+    return step;
   }
 
   /** Whether the replicas and the key index are loaded. An earlier pass would read all replicas. */

@@ -8,6 +8,7 @@ import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.job.Step;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.ErasureFilter;
 import dev.ringo.journal.FileJournal;
@@ -73,6 +74,7 @@ final class ErasurePass {
   private final LocalReplicaInventory local;
   private final ReplicaActors replicas;
   private final KeyHints hints;
+  private final Runnable onProgress;
   private final Map<DomainName, KeysToErase> domains = new HashMap<>();
 
   /** By domain and key hash, the latest {@link Erasure#upTo} of the erasures of versions. */
@@ -96,18 +98,19 @@ final class ErasurePass {
       ClusterView view,
       Catalog catalog,
       ReplicaActors replicas,
-      ErasedKeys erased,
       KeyHints hints,
-      Set<Erasure> searched) {
+      Set<Erasure> searched,
+      Runnable onProgress) {
     this.system = replicas.system();
     this.view = view;
     this.catalog = catalog;
-    this.erased = erased;
+    this.erased = replicas.local().erased();
     this.searched = searched;
     this.unfinished = erased.unfinished();
     this.local = replicas.local();
     this.replicas = replicas;
     this.hints = hints;
+    this.onProgress = onProgress;
     unfinished.stream()
         .filter(Erasure::isOfOneEntry)
         .forEach(
@@ -124,14 +127,15 @@ final class ErasurePass {
                     new KeysToErase(
                         erasures.stream().filter(it -> !searched.contains(it)).toList(),
                         Eraser.creationsOf(catalog, local, domain),
-                        hints)));
+                        hints,
+                        onProgress)));
   }
 
   /**
    * Runs the pass. Stops early if the actor system terminates; the next start then repeats the
    * pass.
    */
-  void run() throws IOException {
+  Step run() throws IOException {
     for (DomainName domain : domains.keySet()) {
       local.ofDomain(domain).values().stream()
           .filter(replica -> isSearched(replica.info()))
@@ -154,13 +158,11 @@ final class ErasurePass {
     if (!isStopped()) {
       domains.forEach(this::purgeIndex);
     }
-    if (!isStopped()) {
-      finish(leftovers);
-    }
+    return isStopped() ? Step.DONE : finish(leftovers);
   }
 
-  /** Records the erasures that have left nothing behind, and fails if there are others. */
-  private void finish(List<Leftovers.Leftover> leftovers) throws IOException {
+  /** Records the erasures that have left nothing behind. The others fail, or are blocked. */
+  private Step finish(List<Leftovers.Leftover> leftovers) throws IOException {
     Set<Erasure> applied = new HashSet<>(unfinished);
     applied.removeAll(failed);
     applied.forEach(hints::remove);
@@ -176,9 +178,8 @@ final class ErasurePass {
     searched.removeAll(completed);
     if (failure.isPresent()) {
       throw failure.get();
-    } else if (!causes.isEmpty()) {
-      throw new IOException(causes.toString());
     }
+    return causes.isEmpty() ? Step.DONE : Step.blocked(causes.get(0).toString());
   }
 
   private void purgeIndex(DomainName domain, KeysToErase keys) {
@@ -188,7 +189,10 @@ final class ErasurePass {
       await(index.findStoredKeys(domain, keys::matchesUnknown), KEY_SCAN_TIMEOUT_MINUTES)
           .forEach(keys::offer);
     }
-    keys.known().forEach(key -> await(index.purge(domain, key)));
+    for (byte[] key : keys.known()) {
+      await(index.purge(domain, key));
+      onProgress.run();
+    }
   }
 
   private boolean isSearched(ChunkInfo chunk) {
@@ -306,19 +310,20 @@ final class ErasurePass {
     }
   }
 
-  private interface Step {
+  private interface Action {
     void run(ChunkInfo info) throws IOException;
   }
 
   /**
-   * Runs a step for a replica if the pass has to search it. A failure delays only the erasures of
-   * its domain, or all if that is unknown.
+   * Runs an action for a replica if the pass has to search it. A failure delays only the erasures
+   * of its domain, or all if that is unknown.
    */
-  private void attempt(Path directory, ChunkId chunk, Step step) {
+  private void attempt(Path directory, ChunkId chunk, Action action) {
+    onProgress.run();
     try {
       Optional<ChunkInfo> info = infoOf(directory, chunk);
       if (info.isPresent() && !isStopped()) {
-        step.run(info.get());
+        action.run(info.get());
       }
     } catch (IOException | RuntimeException e) {
       if (Disk.isDeviceError(e) && !isQuarantined(directory)) {
@@ -446,7 +451,7 @@ final class ErasurePass {
     long startNanos = System.nanoTime();
     List<ErasedRange> ranges = new ArrayList<>();
 
-    Replica.Erased notification = Replica.Erased.UNKNOWN;
+    Replica.Command notification = Replica.Reindex.INSTANCE;
     try {
       FileJournal.erase(
           system,

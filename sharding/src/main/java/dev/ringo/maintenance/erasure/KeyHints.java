@@ -2,6 +2,7 @@ package dev.ringo.maintenance.erasure;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
 import dev.ringo.format.file.Erasure;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,8 @@ final class KeyHints {
       Caffeine.newBuilder()
           .maximumSize(MAX_KEYS)
           .expireAfterWrite(MAX_AGE)
+          // Keys whose erasure never arrives must leave the memory without another access.
+          .scheduler(Scheduler.systemScheduler())
           .executor(Runnable::run)
           .build();
 
@@ -32,10 +35,5 @@ final class KeyHints {
 
   void remove(Erasure erasure) {
     keys.invalidate(erasure.id());
-  }
-
-  /** Forgets the keys whose erasure never arrived. */
-  void removeExpired() {
-    keys.cleanUp();
   }
 }

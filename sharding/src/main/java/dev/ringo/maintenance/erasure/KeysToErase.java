@@ -28,14 +28,18 @@ final class KeysToErase {
   private static final int MAX_VIEWS = 1000;
 
   private final Set<Long> creations;
+  private final Runnable onProgress;
   private final Set<byte[]> known = new TreeSet<>(Arrays::compareUnsigned);
   private final Set<String> unknownHashes = new HashSet<>();
   private byte[] lastHashed = {};
 
   /**
    * @param creations the creation ids of the domain on this node, which salt the hashes
+   * @param onProgress called for each key that is hashed
    */
-  KeysToErase(Collection<Erasure> erasures, Set<Long> creations, KeyHints hints) {
+  KeysToErase(
+      Collection<Erasure> erasures, Set<Long> creations, KeyHints hints, Runnable onProgress) {
+    this.onProgress = onProgress;
     this.creations = creations;
     for (Erasure erasure : erasures) {
       hints.keyOf(erasure).ifPresentOrElse(known::add, () -> unknownHashes.add(erasure.keyHash()));
@@ -93,6 +97,7 @@ final class KeysToErase {
   }
 
   boolean matchesUnknown(byte[] key) {
+    onProgress.run();
     return creations.stream().anyMatch(salt -> unknownHashes.contains(Erasure.hash(salt, key)));
   }
 

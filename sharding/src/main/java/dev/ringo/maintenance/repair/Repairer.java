@@ -169,7 +169,7 @@ final class Repairer {
     FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
         .whenComplete(
             (done, failure) ->
-                host.tell(new ReplicaHost.ForReplica(chunk, Replica.Erased.UNKNOWN)));
+                host.tell(new ReplicaHost.ForReplica(chunk, Replica.Reindex.INSTANCE)));
   }
 
   private Optional<PublishedReplica> damaged(ChunkId chunk) {

@@ -54,7 +54,9 @@ final class ActivationQueue {
   void buffer(ChunkId chunk, Replica.Command message) {
     Set<Replica.Command> waiting = messages.computeIfAbsent(chunk, none -> new LinkedHashSet<>());
     // An erasure is reported only once, and its sender then waits for the replica.
-    if (waiting.size() < MAX_MESSAGES || message instanceof Replica.Erased) {
+    if (waiting.size() < MAX_MESSAGES
+        || message instanceof Replica.Erased
+        || message instanceof Replica.Reindex) {
       waiting.add(message);
     }
   }

@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -67,10 +68,11 @@ public final class ErasedKeys {
   /** The files of {@link #markDue} that are obsolete once no erasure is unfinished. */
   private final Set<Path> repeating = new HashSet<>();
 
-  private final Set<Erasure> unfinished = new HashSet<>();
+  private final Set<Erasure> unfinished = ConcurrentHashMap.newKeySet();
   private final LongAdder searchedReplicas = new LongAdder();
   private volatile Known known = new Known(ErasuresImage.EMPTY, ErasuresImage.EMPTY);
   private volatile long generation;
+  private volatile Runnable listener = () -> {};
 
   public ErasedKeys(ActorSystem<?> system) {
     Config config = system.settings().config();
@@ -107,6 +109,11 @@ public final class ErasedKeys {
     log.subscribe(delta -> apply(delta, hasReplicas));
   }
 
+  /** Sets the one listener for new {@link #unfinished} erasures. It must not block. */
+  public void onUnfinished(Runnable listener) {
+    this.listener = listener;
+  }
+
   /** Follows a change of the image. Only a snapshot takes time for each known erasure. */
   synchronized void apply(MetadataDelta delta, boolean hasReplicas) {
     Known before = known;
@@ -123,6 +130,7 @@ public final class ErasedKeys {
     Stream<Erasure> added = delta.records().map(ErasedKeys::erasuresIn).orElseGet(logged::all);
     if (hasReplicas && unfinished.addAll(added.filter(it -> !before.covers(it)).toList())) {
       generation++;
+      listener.run();
     }
   }
 
@@ -176,6 +184,10 @@ public final class ErasedKeys {
     return new HashSet<>(unfinished);
   }
 
+  public int unfinishedCount() {
+    return unfinished.size();
+  }
+
   /** Makes every start repeat the erasures, until a later {@link #repeat} is complete. Blocks. */
   public void markDue(ChunkId chunk) throws IOException {
     synchronized (this) {
@@ -199,6 +211,7 @@ public final class ErasedKeys {
     if (!due.isEmpty()) {
       unfinished.addAll(due);
       generation++;
+      listener.run();
     }
   }
 

@@ -83,7 +83,7 @@ final class KeysToEraseTest {
 
   private KeysToErase keys() {
     Erasure erasure = new Erasure(DomainName.of("people"), Erasure.hash(CREATION, KEY), 1, 1);
-    return new KeysToErase(List.of(erasure), Set.of(CREATION), hints);
+    return new KeysToErase(List.of(erasure), Set.of(CREATION), hints, () -> {});
   }
 
   @Test

@@ -33,10 +33,10 @@ final class ActivationQueueTest {
     for (int i = 0; i < 2 * ActivationQueue.MAX_MESSAGES; i++) {
       queue.buffer(FIRST, new Replica.Drop(new Epoch(i, 1), Optional.empty(), null));
     }
-    queue.buffer(FIRST, Replica.Erased.UNKNOWN);
+    queue.buffer(FIRST, Replica.Reindex.INSTANCE);
     assertThat(queue.takeMessages(FIRST))
         .hasSize(ActivationQueue.MAX_MESSAGES + 1)
-        .endsWith(Replica.Erased.UNKNOWN);
+        .endsWith(Replica.Reindex.INSTANCE);
     assertThat(queue.hasMessages(FIRST)).isFalse();
   }
 }
