@@ -13,6 +13,7 @@ import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
+import dev.ringo.job.JobStatus;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.metadata.Catalog;
@@ -313,6 +314,35 @@ final class CompactionTest {
     assertThat(get(bucket, "unseen")).isEmpty();
     assertThat(Services.of(cluster.system(2)).member().catalog().withQuotas())
         .contains(bucket.name());
+  }
+
+  @Test
+  void aLedgerThatCannotBeSavedIsReportedAndStopsNoCompaction() throws IOException {
+    Bucket bucket = create("unsaved");
+    Path ledger = ledgerOf(bucket, 0);
+    Files.createDirectories(ledger.resolve("obstacle"));
+    put(bucket, "dead", BLOB_BYTES);
+    delete(bucket, "dead");
+    eventually(() -> assertBlobs(bucket, 0));
+    eventually(
+        () -> {
+          assertThat(compactionJob().failed()).isPositive();
+          assertThat(compactionJob().lastError().orElseThrow().toString())
+              .startsWith("bucket unsaved: ")
+              .contains(ledger.toString());
+        });
+
+    Files.delete(ledger.resolve("obstacle"));
+    Files.delete(ledger);
+    eventually(() -> assertThat(compactionJob().failed()).isZero());
+    assertThat(ledger).isRegularFile();
+  }
+
+  private static JobStatus compactionJob() {
+    return Services.of(cluster.system(0)).local().jobs().statuses().stream()
+        .filter(it -> it.name().equals("compaction"))
+        .findAny()
+        .orElseThrow();
   }
 
   @Test

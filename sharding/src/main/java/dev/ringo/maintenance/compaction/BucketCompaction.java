@@ -1,7 +1,13 @@
 package dev.ringo.maintenance.compaction;
 
 import dev.ringo.format.file.EventReader;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.compaction.CompactionTask.Action;
+import dev.ringo.maintenance.compaction.CompactionTask.OfBucket;
+import dev.ringo.maintenance.compaction.GarbageLedger.Estimate;
+import dev.ringo.maintenance.compaction.GarbageLedger.State;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
@@ -13,13 +19,11 @@ import dev.ringo.objects.GarbageGrowth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.ObsoleteFile;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,16 +47,32 @@ import org.slf4j.LoggerFactory;
 final class BucketCompaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   private static final int MAX_PLANS = 256;
+  private static final int SAVES_PER_POLL = 10;
 
   /**
    * The entries of a replica that were dead or obsolete when the bucket ended at a position.
    *
    * @param madeAt in elapsed nanoseconds
    * @param mayHurry whether the shorter delay of an urgent rule is enough
+   * @param delay the time after which the entries may be removed
    */
   private record Plan(
-      ReplicaId replica, BitSet dead, ScanCursor end, long madeAt, boolean mayHurry) {}
+      ReplicaId replica,
+      BitSet dead,
+      ScanCursor end,
+      long madeAt,
+      boolean mayHurry,
+      Duration delay) {
 
+    /** Returns the plan with a shorter delay, if it may have that. */
+    Plan within(Duration other) {
+      return mayHurry && other.compareTo(delay) < 0
+          ? new Plan(replica, dead, end, madeAt, true, other)
+          : this;
+    }
+  }
+
+  private final JobQueue<CompactionTask> queue;
   private final ReplicaActors actors;
   private final Approvals approvals;
   private final Catalog catalog;
@@ -65,15 +85,15 @@ final class BucketCompaction {
   private final long originNanos = System.nanoTime();
   private final Map<Long, Plan> plans = new HashMap<>();
 
-  /** When each plan is carried out, or a failed search is repeated, in elapsed nanoseconds. */
-  private final DueQueue<Long> due = new DueQueue<>();
-
   /** The part of each estimate that {@link #holds} protect. */
   private final Map<Long, Long> heldBytes = new HashMap<>();
 
   private List<ByteBuffer> holds = List.of();
   private CompactionRule rule;
-  private boolean isBehind;
+
+  /** The end of the bucket at the last poll, until the log is followed. */
+  private Optional<ScanCursor> polledEnd = Optional.empty();
+
   private long openChunk;
   private long openedAt;
   private GarbageGrowth growth = GarbageGrowth.NONE;
@@ -84,7 +104,9 @@ final class BucketCompaction {
       ScanRequests scans,
       CompactionRule rule,
       DomainName bucket,
-      Optional<Path> file) {
+      Optional<Path> file,
+      JobQueue<CompactionTask> queue) {
+    this.queue = queue;
     this.actors = actors;
     this.approvals = approvals;
     this.catalog = approvals.catalog();
@@ -101,21 +123,46 @@ final class BucketCompaction {
     local.ofDomain(bucket).keySet().forEach(ledger::track);
   }
 
-  GarbageLedger ledger() {
-    return ledger;
+  /** Does a task of this bucket, and queues the tasks that its changes to the ledger call for. */
+  Step step(OfBucket task) throws IOException {
+    try {
+      return switch (task.action()) {
+        case FOLLOW -> follow();
+        case SELECT -> select();
+        case COMPACT -> advance(task.chunk());
+        case TRACK -> {
+          ledger.track(task.chunk());
+          yield Step.DONE;
+        }
+        case REQUEST -> {
+          ledger.request(task.chunk());
+          yield Step.DONE;
+        }
+        case SAVE -> {
+          ledger.save();
+          yield Step.DONE;
+        }
+      };
+    } finally {
+      if (task.action() != Action.SELECT && ledger.hasChanged()) {
+        queue.add(new OfBucket(Action.SELECT, bucket));
+      }
+      OfBucket save = new OfBucket(Action.SAVE, bucket);
+      if (!task.equals(save) && ledger.needsSaving() && !queue.hasFailed(save)) {
+        queue.addAfter(save, rule.pollInterval().dividedBy(SAVES_PER_POLL));
+      }
+    }
   }
 
   /** Changes the rule. Existing plans are only ever brought forward. */
   void setRule(CompactionRule next) {
     if (!next.equals(rule)) {
       rule = next;
-      plans.forEach(this::schedule);
+      plans.replaceAll((chunk, plan) -> plan.within(next.delay()));
+      plans.keySet().forEach(chunk -> queue.add(new OfBucket(Action.COMPACT, bucket, chunk)));
       ledger.markAllChanged();
+      queue.add(new OfBucket(Action.SELECT, bucket));
     }
-  }
-
-  private void schedule(long chunk, Plan plan) {
-    due.schedule(chunk, plan.madeAt() + (plan.mayHurry() ? rule.delay() : normalDelay).toNanos());
   }
 
   private long now() {
@@ -127,33 +174,43 @@ final class BucketCompaction {
   }
 
   /**
-   * Accounts for new entries, and seals the open chunk if it is due.
+   * Has the log followed, unless that is waiting for a retry.
    *
    * @param end of the bucket, if that is known without a read
    */
-  void poll(Optional<ScanCursor> end) {
-    ScanCursor before = ledger.cursor();
-    if (end.filter(it -> it.compareTo(before) <= 0).isEmpty()) {
-      follow();
+  void onPolled(Optional<ScanCursor> end) {
+    OfBucket follow = new OfBucket(Action.FOLLOW, bucket);
+    if (!queue.hasFailed(follow)) {
+      polledEnd = end;
+      queue.add(follow);
     }
+  }
+
+  /** Accounts for new entries, and seals the open chunk if it is due. */
+  private Step follow() {
+    ScanCursor before = ledger.cursor();
+    boolean isAtEnd = polledEnd.filter(it -> it.compareTo(before) <= 0).isPresent();
+    polledEnd = Optional.empty();
+    boolean isBehind = !isAtEnd && readLog();
     if (newestChunk().chunk() != openChunk) {
       openChunk = newestChunk().chunk();
       openedAt = now();
       growth = GarbageGrowth.NONE;
     }
     Duration age = Duration.ofNanos(now() - openedAt);
-    long garbage = ledger.of(openChunk) % GarbageLedger.UNKNOWN;
+    long garbage = ledger.of(openChunk).bytes();
     growth = growth.after(garbage, now());
     replica(openChunk)
         .filter(it -> !rule.awaitsBurst(growth, now()))
         .filter(it -> garbage > 0 && !it.isSealed() && approvals.isAllowed(bucket))
         .filter(it -> rule.shouldSeal(garbage, logBytes(it), age, before.equals(ledger.cursor())))
         .ifPresent(it -> local.requestSeal(it.info().id()));
+    return isBehind ? Step.MORE : Step.DONE;
   }
 
-  private void follow() {
+  private boolean readLog() {
     try {
-      isBehind = tracker.advance();
+      return tracker.advance();
     } catch (ReadException e) {
       Failure.Reason reason = e.failure().reason();
       if (reason == Failure.Reason.INVALID
@@ -164,38 +221,54 @@ final class BucketCompaction {
     }
   }
 
-  /** Searches and compacts at most one replica each. Returns whether more work may be waiting. */
-  boolean step() {
-    if (isBehind) {
-      follow();
-    }
+  /** Queues the oldest changed replica that is worth a search. */
+  private Step select() {
     if (!approvals.isAllowed(bucket)) {
-      return isBehind;
+      return Step.after(rule.pollInterval());
     }
-
     if (!holds.equals(currentHolds())) {
       holds = currentHolds();
       heldBytes.clear();
       ledger.markAllChanged();
     }
+    while (plans.size() < MAX_PLANS && ledger.hasChanged()) {
+      long chunk = ledger.pollChanged();
+      if (replica(chunk).isEmpty()) {
+        ledger.forget(chunk);
+      } else if (!plans.containsKey(chunk) && worthSearching(chunk).isPresent()) {
+        queue.add(new OfBucket(Action.COMPACT, bucket, chunk));
+        return Step.MORE;
+      }
+    }
+    return Step.DONE;
+  }
 
-    List<Long> ready = due.poll(now(), 1);
-    ready.forEach(chunk -> attempt(chunk, () -> carryOut(chunk)));
-    return planNext() || !ready.isEmpty() || isBehind;
+  private Optional<PublishedReplica> worthSearching(long chunk) {
+    Estimate estimate = ledger.of(chunk);
+    long garbage = estimate.bytes() - heldBytes.getOrDefault(chunk, 0L);
+    return replica(chunk)
+        .filter(this::isCompactable)
+        .filter(
+            it ->
+                estimate.state() != State.COUNTED
+                    || (garbage > 0 && rule.isWorthwhile(garbage, logBytes(it))));
+  }
+
+  /** Makes the plan for a replica, or carries it out once its delay has passed. */
+  private Step advance(long chunk) throws IOException {
+    Plan plan = plans.get(chunk);
+    if (!approvals.isAllowed(bucket)) {
+      return Step.after(rule.pollInterval());
+    } else if (plan == null) {
+      worthSearching(chunk).ifPresent(replica -> plan(chunk, replica));
+      return plans.containsKey(chunk) ? Step.MORE : Step.DONE;
+    }
+    Duration remaining = plan.delay().minusNanos(now() - plan.madeAt());
+    return remaining.isNegative() ? carryOut(chunk, plan) : Step.after(remaining);
   }
 
   private List<ByteBuffer> currentHolds() {
     return catalog.policy(bucket).holds().stream().map(ByteBuffer::wrap).toList();
-  }
-
-  /** Runs a step for a chunk. A failure must not hold up the other chunks. */
-  private void attempt(long chunk, Runnable step) {
-    try {
-      step.run();
-    } catch (RuntimeException e) {
-      LOG.info("Chunk {} of {} cannot be compacted now: {}", chunk, bucket, e.toString());
-      due.schedule(chunk, now() + rule.delay().toNanos());
-    }
   }
 
   private Optional<PublishedReplica> replica(long chunk) {
@@ -216,48 +289,23 @@ final class BucketCompaction {
             .length();
   }
 
-  private boolean planNext() {
-    while (plans.size() < MAX_PLANS) {
-      Optional<Long> changed = ledger.pollChanged();
-      if (changed.isEmpty()) {
-        break;
-      }
-      long chunk = changed.get();
-      long garbage = ledger.of(chunk) - heldBytes.getOrDefault(chunk, 0L);
-      Optional<PublishedReplica> replica = replica(chunk);
-      if (replica.isEmpty()) {
-        ledger.forget(chunk);
-
-      } else if (garbage > 0
-          && !plans.containsKey(chunk)
-          && isCompactable(replica.get())
-          && rule.isWorthwhile(garbage, logBytes(replica.get()))) {
-        attempt(chunk, () -> plan(chunk, replica.get()));
-        return true;
-      }
-    }
-    return false;
-  }
-
   private void plan(long chunk, PublishedReplica replica) {
     GarbageSearch.Garbage garbage = search(replica, obsoleteFile(replica).read());
-    boolean isRequested = ledger.of(chunk) >= GarbageLedger.REQUESTED;
+    boolean isRequested = ledger.of(chunk).state() == State.REQUESTED;
     if (rule.isWorthwhile(garbage.bytes(), isRequested ? 0 : logBytes(replica))) {
       BitSet dead = garbage.indexes();
       boolean mayHurry = !mayBeRepeated(replica, dead);
       dead.or(garbage.obsolete());
-      Plan plan = new Plan(replica.replica(), dead, tracker.end(), now(), mayHurry);
-      plans.put(chunk, plan);
-      due.remove(chunk);
-      schedule(chunk, plan);
+      Plan plan = new Plan(replica.replica(), dead, tracker.end(), now(), mayHurry, normalDelay);
+      plans.put(chunk, plan.within(rule.delay()));
     } else {
       record(chunk, garbage);
     }
   }
 
   /**
-   * A put with an idempotency key may be repeated after its timeout, and a placeholder lacks that
-   * key.
+   * Whether a client may still retry the put of one of the entries. That would store it again,
+   * because its placeholder has no idempotency key.
    */
   private boolean mayBeRepeated(PublishedReplica replica, BitSet indexes) {
     long since = approvals.clock().now().minus(normalDelay).getEpochSecond();
@@ -267,7 +315,6 @@ final class BucketCompaction {
   }
 
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
-
     return new GarbageSearch(histories, replica, catalog.policy(bucket), planned).run();
   }
 
@@ -276,27 +323,28 @@ final class BucketCompaction {
   }
 
   private void record(long chunk, GarbageSearch.Garbage garbage) {
-    ledger.set(chunk, garbage.bytes() + garbage.heldBytes());
+    ledger.set(chunk, new Estimate(garbage.bytes() + garbage.heldBytes(), State.COUNTED));
     heldBytes.put(chunk, garbage.heldBytes());
     heldBytes.remove(chunk, 0L);
   }
 
-  private void carryOut(long chunk) {
-    Plan plan = plans.get(chunk);
+  private Step carryOut(long chunk, Plan plan) throws IOException {
     Optional<PublishedReplica> replica =
-        replica(chunk)
-            .filter(it -> plan != null && it.replica().equals(plan.replica()) && isCompactable(it));
+        replica(chunk).filter(it -> it.replica().equals(plan.replica()) && isCompactable(it));
     if (replica.isEmpty()
         || (approvals.isApproved(bucket, chunk, plan.end()) && compact(replica.get(), plan))) {
-
       plans.remove(chunk);
       ledger.track(chunk);
-    } else {
-      due.schedule(chunk, now() + rule.pollInterval().toNanos());
+      return Step.DONE;
     }
+    // A node that responds may refuse for as long as a scan lasts.
+    List<String> missing = approvals.view().missing();
+    return missing.isEmpty()
+        ? Step.after(rule.pollInterval())
+        : Step.blocked("waiting for " + String.join(", ", missing));
   }
 
-  private boolean compact(PublishedReplica replica, Plan plan) {
+  private boolean compact(PublishedReplica replica, Plan plan) throws IOException {
     long chunk = replica.info().number();
     RetentionPolicy policy = catalog.policy(bucket);
     GarbageSearch.Garbage garbage = search(replica, plan.dead());
@@ -314,13 +362,9 @@ final class BucketCompaction {
           }
           return isAllowed;
         };
-    try {
-      if ((needsReindexing || !dead.isEmpty())
-          && !new ReplicaRewrite(actors, replica, dead).run(mayProceed)) {
-        return false;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if ((needsReindexing || !dead.isEmpty())
+        && !new ReplicaRewrite(actors, replica, dead).run(mayProceed)) {
+      return false;
     }
     LOG.debug("Removed {} dead entries from chunk {} of {}", dead.cardinality(), chunk, bucket);
     record(chunk, garbage);

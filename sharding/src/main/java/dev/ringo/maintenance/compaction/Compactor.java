@@ -7,19 +7,22 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.RequestingJob;
+import dev.ringo.maintenance.compaction.CompactionTask.Action;
+import dev.ringo.maintenance.compaction.CompactionTask.OfBucket;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.DomainEnd;
-import dev.ringo.model.ReadException;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.scan.DomainEnds;
@@ -29,6 +32,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeProfile;
 import dev.ringo.rpc.ControlMessage;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,20 +42,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link BucketCompaction} for each bucket with replicas on this node, on one thread that
- * pauses for as long as it has worked, unless the node is nearly full. Other domains are never
- * read.
+ * The job that runs a {@link BucketCompaction} for each bucket with replicas on this node. Other
+ * domains are never read.
  */
-public final class Compactor {
+public final class Compactor implements RequestingJob<CompactionTask> {
   static final String NAME = "ringo-compactor";
   private static final String DIRECTORY = "compaction";
-  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
   private static final int BUCKETS_PER_REQUEST = 500;
 
@@ -77,11 +75,8 @@ public final class Compactor {
   private final CompactionRule rule;
   private final CompactionRule urgentRule;
   private final Map<DomainName, BucketCompaction> buckets = new HashMap<>();
-  private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
-  private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
-  private final Set<ChunkInfo> requested = ConcurrentHashMap.newKeySet();
+  private final JobQueue<CompactionTask> queue = new JobQueue<>();
   private long polledNanos = System.nanoTime();
-  private long urgentPolledNanos = polledNanos;
 
   private Compactor(ReplicaActors actors, Approvals approvals, ScanRequests scans, Quotas quotas) {
     this.system = actors.system();
@@ -110,12 +105,29 @@ public final class Compactor {
         Behaviors.receive(Propose.class).onAnyMessage(compactor::onPropose).build(),
         NAME,
         Props.empty());
-    compactor.catalog.subscribe(compactor.changedDomains::add);
-    compactor.local.subscribe(compactor.changedChunks::add);
-    Semaphore wakeUps = new Semaphore(0);
-    system.getWhenTerminated().thenRun(wakeUps::release);
-    BackgroundTask.repeatWhenDue(
-        system, NAME, compactor.urgentRule.pollInterval(), wakeUps, compactor::run);
+    compactor.catalog.subscribe(compactor::onDomainChanged);
+    compactor.local.subscribe(
+        chunk -> compactor.local.replicaOf(chunk).ifPresent(it -> compactor.add(Action.TRACK, it)));
+    compactor.queue.add(new CompactionTask.Poll());
+    compactor.local.jobs().start("compaction", compactor.queue, compactor);
+  }
+
+  private void onDomainChanged(DomainName domain) {
+    if (catalog.policy(domain).marksBucket()) {
+      queue.add(new OfBucket(Action.SELECT, domain));
+    }
+  }
+
+  private void add(Action action, PublishedReplica replica) {
+    ChunkInfo info = replica.info();
+    if (catalog.policy(info.domain()).marksBucket()) {
+      queue.add(new OfBucket(action, info.domain(), info.number()));
+    }
+  }
+
+  @Override
+  public boolean isPaced() {
+    return !isNearlyFull();
   }
 
   private boolean isNearlyFull() {
@@ -126,8 +138,8 @@ public final class Compactor {
   }
 
   /**
-   * A replica that is catching up may have received entries whose blobs it has yet to pull. Without
-   * space it may never finish, so then it has to fetch the entries again.
+   * Refuses while the local replica is catching up, because it may still need the blobs of dead
+   * entries. A nearly full node approves anyway: without space, it might never catch up.
    */
   private Behavior<Propose> onPropose(Propose request) {
     Optional<PublishedReplica> replica =
@@ -136,85 +148,51 @@ public final class Compactor {
         (replica.map(PublishedReplica::isClosed).orElse(true) || isNearlyFull())
             && !scans.recent().anyEndsBefore(request.bucket(), request.end());
     if (isApproved && request.replyTo().path().address().hasGlobalScope()) {
-      replica.ifPresent(it -> requested.add(it.info()));
+      replica.ifPresent(it -> add(Action.REQUEST, it));
     }
     request.replyTo().tell(new Vote(isApproved));
     return Behaviors.same();
   }
 
-  private Duration run() {
-    long start = System.nanoTime();
-    handleChanges();
-    if (buckets.isEmpty()) {
-      return urgentRule.pollInterval();
+  @Override
+  public Step step(CompactionTask task) throws IOException {
+    if (task instanceof OfBucket work) {
+      Optional<BucketCompaction> bucket = update(work.bucket());
+      return bucket.isPresent() ? bucket.get().step(work) : Step.DONE;
     }
-    CompactionRule current = isNearlyFull() ? urgentRule : rule;
-    Set<DomainName> atQuota = setRules(current);
-    if (start - polledNanos >= current.pollInterval().toNanos()) {
-      polledNanos = start;
-      poll(buckets.keySet());
-    } else if (!atQuota.isEmpty()
-        && start - urgentPolledNanos >= urgentRule.pollInterval().toNanos()) {
-      urgentPolledNanos = start;
-      poll(atQuota);
+    // Neither the entries on other nodes nor a bucket's size raise an event.
+    Set<DomainName> due = new HashSet<>(buckets.keySet());
+    due.removeIf(name -> update(name).isEmpty());
+    if (System.nanoTime() - polledNanos >= rule.pollInterval().toNanos()) {
+      polledNanos = System.nanoTime();
+    } else {
+      due.removeIf(name -> !ruleOf(name).isUrgent());
     }
-    Set<DomainName> busy = new HashSet<>();
-    buckets.forEach(
-        (name, bucket) -> {
-          attempt(
-              name,
-              () -> {
-                if (bucket.step()) {
-                  busy.add(name);
-                }
-              });
-          if (!system.whenTerminated().isCompleted()) {
-            bucket.ledger().save();
-          }
-        });
-    long pause = isNearlyFull() ? 0 : System.nanoTime() - start;
-    return busy.isEmpty() ? urgentRule.pollInterval() : Duration.ofNanos(pause);
+    poll(due);
+    return Step.after(urgentRule.pollInterval());
   }
 
-  /** Returns the buckets at their quotas. They hurry, because their puts wait for compaction. */
-  private Set<DomainName> setRules(CompactionRule ofOthers) {
-    Set<DomainName> atQuota = new HashSet<>();
-    buckets.forEach(
-        (name, bucket) -> {
-          OptionalLong quota = quotas.reached(name);
-          bucket.setRule(quota.isPresent() ? urgentRule.within(quota.getAsLong()) : ofOthers);
-          quota.ifPresent(any -> atQuota.add(name));
-        });
-    return atQuota;
+  /** A bucket at its quota is urgent, because its puts wait for compaction. */
+  private CompactionRule ruleOf(DomainName bucket) {
+    OptionalLong quota = quotas.reached(bucket);
+    if (quota.isPresent()) {
+      return urgentRule.within(quota.getAsLong());
+    }
+    return isNearlyFull() ? urgentRule : rule;
   }
 
-  private void handleChanges() {
-    BackgroundTask.drain(changedDomains, this::update);
-    BackgroundTask.drain(
-        changedChunks,
-        chunk ->
-            local
-                .replicaOf(chunk)
-                .map(PublishedReplica::info)
-                .ifPresent(
-                    info ->
-                        update(info.domain()).ifPresent(ledger -> ledger.track(info.number()))));
-    BackgroundTask.drain(
-        requested,
-        info -> update(info.domain()).ifPresent(ledger -> ledger.request(info.number())));
-  }
-
-  /** Starts or ends the compaction of a domain, and returns its ledger if it has one. */
-  private Optional<GarbageLedger> update(DomainName domain) {
+  /** Starts, updates or ends the compaction of a domain, and returns it unless it has ended. */
+  private Optional<BucketCompaction> update(DomainName domain) {
     if (catalog.policy(domain).marksBucket()
         && !catalog.isDeleted(domain)
         && !local.ofDomain(domain).isEmpty()) {
-      return Optional.of(
-          buckets
-              .computeIfAbsent(
-                  domain,
-                  name -> new BucketCompaction(actors, approvals, scans, rule, name, fileOf(name)))
-              .ledger());
+      BucketCompaction bucket =
+          buckets.computeIfAbsent(
+              domain,
+              name ->
+                  new BucketCompaction(actors, approvals, scans, rule, name, fileOf(name), queue));
+      bucket.setRule(ruleOf(domain));
+      return Optional.of(bucket);
     } else if (buckets.remove(domain) != null) {
       fileOf(domain).map(Path::toFile).ifPresent(File::delete);
     }
@@ -241,26 +219,15 @@ public final class Compactor {
       for (CatalogEntry entry : page) {
         Optional<ScanCursor> end =
             Optional.ofNullable(ends.get(entry.domain())).map(DomainEnd::next);
-        attempt(entry.domain(), () -> buckets.get(entry.domain()).poll(end));
+        buckets.get(entry.domain()).onPolled(end);
       }
     }
-    // Only a compacted replica can repair a compacted entry.
+    // Have the other replicas of damaged chunks compacted, because only they can then repair an
+    // entry that was compacted here.
     local.damaged().stream()
         .filter(it -> it.isClosed() && it.stored().damage().unfound().isEmpty())
         .map(PublishedReplica::info)
         .filter(info -> names.contains(info.domain()))
         .forEach(info -> approvals.propose(info.domain(), info.number(), ScanCursor.START));
-  }
-
-  private void attempt(DomainName bucket, Runnable step) {
-    try {
-      if (!system.whenTerminated().isCompleted()) {
-        step.run();
-      }
-    } catch (ReadException e) {
-      LOG.debug("The compaction of {} will be retried: {}", bucket, e.toString());
-    } catch (RuntimeException e) {
-      LOG.warn("The compaction of {} failed and will be retried: {}", bucket, e.toString());
-    }
   }
 }

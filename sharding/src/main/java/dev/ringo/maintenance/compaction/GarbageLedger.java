@@ -21,16 +21,28 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 final class GarbageLedger {
-  /** The estimate of a replica that has to be examined. */
-  static final long UNKNOWN = Long.MAX_VALUE / 4;
+  /** The file stores an estimate as one number: its state's ordinal times this, plus its bytes. */
+  private static final long STATE_UNIT = Long.MAX_VALUE / 4;
 
-  /** The estimate of a replica that is compacted for any garbage, because another one was. */
-  static final long REQUESTED = 2 * UNKNOWN;
+  /** How far an estimate can be trusted. The ordinals are stored. */
+  enum State {
+    /** The bytes account for all garbage. */
+    COUNTED,
+    /** There may be more garbage, so the replica has to be searched. */
+    UNKNOWN,
+    /** Another replica is being compacted, so this one is compacted for any amount of garbage. */
+    REQUESTED
+  }
+
+  record Estimate(long bytes, State state) {
+    static final Estimate NONE = new Estimate(0, State.COUNTED);
+    static final Estimate UNKNOWN = new Estimate(0, State.UNKNOWN);
+  }
 
   private static final Logger LOG = LoggerFactory.getLogger(GarbageLedger.class);
 
   private final Optional<Path> file;
-  private final Map<Long, Long> garbage = new HashMap<>();
+  private final Map<Long, Estimate> garbage = new HashMap<>();
 
   /** The chunks whose estimates have changed since they were last polled. */
   private final NavigableSet<Long> changed = new TreeSet<>();
@@ -50,7 +62,9 @@ final class GarbageLedger {
       List<String> lines = CheckedFile.read(path).lines().toList();
       for (String line : lines.subList(1, lines.size())) {
         String[] fields = line.split(" ", -1);
-        set(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
+        long stored = Long.parseLong(fields[1]);
+        State state = State.values()[(int) (stored / STATE_UNIT)];
+        set(Long.parseLong(fields[0]), new Estimate(stored % STATE_UNIT, state));
       }
       cursor = ScanCursor.parse(lines.get(0)).orElseThrow();
     } catch (IOException | RuntimeException e) {
@@ -59,19 +73,20 @@ final class GarbageLedger {
     }
   }
 
-  /** Writes the file if it is out of date. A failure is only logged, as the disk may be full. */
-  void save() {
-    if (isSaved || file.isEmpty()) {
-      return;
-    }
-    StringBuilder text = new StringBuilder(cursor.toString());
-    garbage.forEach((chunk, bytes) -> text.append('\n').append(chunk).append(' ').append(bytes));
-    try {
-      Disk.ensureDirectory(file.get().getParent());
-      CheckedFile.replace(file.get(), text.toString());
+  boolean needsSaving() {
+    return !isSaved && file.isPresent();
+  }
+
+  /** Writes the file if it is out of date. */
+  void save() throws IOException {
+    if (needsSaving()) {
+      StringBuilder text = new StringBuilder(cursor.toString());
+      garbage.forEach(
+          (chunk, it) ->
+              text.append("\n" + chunk + " " + (it.state().ordinal() * STATE_UNIT + it.bytes())));
+      Disk.ensureDirectory(file.orElseThrow().getParent());
+      CheckedFile.replace(file.orElseThrow(), text.toString());
       isSaved = true;
-    } catch (IOException e) {
-      LOG.warn("Cannot write {}: {}", file.get(), e.toString());
     }
   }
 
@@ -84,29 +99,29 @@ final class GarbageLedger {
     cursor = position;
   }
 
-  long of(long chunk) {
-    return garbage.getOrDefault(chunk, 0L);
+  Estimate of(long chunk) {
+    return garbage.getOrDefault(chunk, Estimate.NONE);
   }
 
-  void set(long chunk, long bytes) {
-    garbage.put(chunk, bytes);
+  void set(long chunk, Estimate estimate) {
+    garbage.put(chunk, estimate);
     changed.add(chunk);
     isSaved = false;
   }
 
   void add(long chunk, long bytes) {
-    set(chunk, of(chunk) + bytes);
+    set(chunk, new Estimate(of(chunk).bytes() + bytes, of(chunk).state()));
   }
 
-  /** Has a replica compacted for any garbage. Keeps its estimate, modulo {@link #UNKNOWN}. */
+  /** Has a replica compacted for any amount of garbage. */
   void request(long chunk) {
-    set(chunk, REQUESTED + of(chunk) % UNKNOWN);
+    set(chunk, new Estimate(of(chunk).bytes(), State.REQUESTED));
   }
 
   /** Records that a replica has appeared or changed. A new one may have earlier garbage. */
   void track(long chunk) {
     if (!garbage.containsKey(chunk)) {
-      set(chunk, new ScanCursor(chunk, 1).compareTo(cursor) < 0 ? UNKNOWN : 0);
+      set(chunk, new ScanCursor(chunk, 1).compareTo(cursor) < 0 ? Estimate.UNKNOWN : Estimate.NONE);
     }
     changed.add(chunk);
   }
@@ -118,7 +133,7 @@ final class GarbageLedger {
   /** Has all replicas examined, because the log before a position cannot be followed. */
   void resetTo(ScanCursor position) {
     List.copyOf(garbage.keySet())
-        .forEach(chunk -> set(chunk, chunk < position.chunk() ? UNKNOWN : 0));
+        .forEach(chunk -> set(chunk, chunk < position.chunk() ? Estimate.UNKNOWN : Estimate.NONE));
     moveTo(position);
   }
 
@@ -126,8 +141,12 @@ final class GarbageLedger {
     changed.addAll(garbage.keySet());
   }
 
-  /** Removes and returns the oldest changed chunk. */
-  Optional<Long> pollChanged() {
-    return Optional.ofNullable(changed.pollFirst());
+  boolean hasChanged() {
+    return !changed.isEmpty();
+  }
+
+  /** Removes and returns the oldest changed chunk, which must exist. */
+  long pollChanged() {
+    return changed.pollFirst();
   }
 }

@@ -20,6 +20,8 @@ import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.compaction.GarbageLedger.Estimate;
+import dev.ringo.maintenance.compaction.GarbageLedger.State;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
@@ -193,7 +195,7 @@ final class ReplicaRewriteTest {
       Disk.writeAll(file, log.offsetOf(index), ByteBuffer.allocate(Frame.OVERHEAD));
     }
     if (reloads) {
-      actors(system).tell(chunk, Replica.Erased.UNKNOWN);
+      actors(system).tell(chunk, Replica.Reindex.INSTANCE);
       actors(system).awaitAppends(chunk);
     }
     eventually(
@@ -429,8 +431,8 @@ final class ReplicaRewriteTest {
       assertThat(tracker.advance()).isFalse();
     }
     // Each chunk has a deleted value and its tombstone. Both have overwritten one in the first.
-    assertThat(ledger.of(0)).isEqualTo(4 * perEntry);
-    assertThat(ledger.of(1)).isEqualTo(2 * perEntry);
+    assertThat(ledger.of(0).bytes()).isEqualTo(4 * perEntry);
+    assertThat(ledger.of(1).bytes()).isEqualTo(2 * perEntry);
     assertThat(scanned).as("entries scanned, one per round").hasValueLessThanOrEqualTo(2);
   }
 
@@ -440,16 +442,24 @@ final class ReplicaRewriteTest {
     Optional<Path> file = Optional.of(directory.resolve("ledger"));
     GarbageLedger saved = new GarbageLedger(file, ScanCursor.START);
     saved.add(0, 7);
+    saved.add(1, 1);
+    saved.request(1);
+    saved.set(2, Estimate.UNKNOWN);
     saved.moveTo(new ScanCursor(1, 5));
     saved.save();
+    assertThat(CheckedFile.read(file.get()).lines().skip(1))
+        .as("the numbers that 0.2.0 reads and writes")
+        .containsExactlyInAnyOrder("0 7", "1 4611686018427387903", "2 2305843009213693951");
     GarbageLedger loaded = new GarbageLedger(file, new ScanCursor(3, 1));
     loaded.track(0);
-    assertThat(loaded.of(0)).isEqualTo(7);
+    assertThat(loaded.of(0)).isEqualTo(new Estimate(7, State.COUNTED));
+    assertThat(loaded.of(1)).isEqualTo(new Estimate(1, State.REQUESTED));
+    assertThat(loaded.of(2)).isEqualTo(Estimate.UNKNOWN);
     assertThat(loaded.cursor()).isEqualTo(saved.cursor());
 
     Files.writeString(file.get(), Files.readString(file.get()).replace('7', '0'));
     GarbageLedger rebuilt = new GarbageLedger(file, new ScanCursor(3, 1));
     rebuilt.track(0);
-    assertThat(rebuilt.of(0)).isEqualTo(GarbageLedger.UNKNOWN);
+    assertThat(rebuilt.of(0)).isEqualTo(Estimate.UNKNOWN);
   }
 }
