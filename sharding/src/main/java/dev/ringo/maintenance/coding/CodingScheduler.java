@@ -3,23 +3,24 @@ package dev.ringo.maintenance.coding;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.monitoring.CodingProgress;
 import dev.ringo.monitoring.CodingReports;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.CodingStatus;
-import dev.ringo.replication.DueQueue;
 import dev.ringo.retention.PolicyChange.SetCoding;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -40,16 +41,34 @@ import java.util.stream.Stream;
 /**
  * Begins the conversion of chunks that qualify, and counts the chunks by their status. Each chunk
  * is represented by its first reachable replica. It is examined only when it, its domain's setting
- * or the cluster changes, and when it becomes old enough. Runs on its own thread.
+ * or the cluster changes, and when it becomes old enough.
  */
-public final class CodingScheduler {
+public final class CodingScheduler implements Job<CodingScheduler.Task> {
 
   /** A chunk takes up to 4.5 times its size while it is converted. */
   private static final int MAX_CONVERSIONS = 2;
 
+  /** The time between two attempts to begin conversions. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
   private static final Duration DAMAGE_INTERVAL = Duration.ofSeconds(30);
+
+  /** Keeps a timer within the range of nanoseconds. */
+  private static final Duration MAX_WAIT = Duration.ofDays(365);
+
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+
+  /** An item of the job. */
+  sealed interface Task {}
+
+  private record Chunk(ChunkId id) implements Task {}
+
+  private record Domain(DomainName name) implements Task {}
+
+  private enum All implements Task {
+    EXAMINE_CHUNKS,
+    BEGIN_CONVERSIONS
+  }
 
   private final MetadataLog log;
   private final ClusterView view;
@@ -57,19 +76,12 @@ public final class CodingScheduler {
   private final LocalReplicaInventory local;
   private final Path directory;
 
-  private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
-  private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
+  private final JobQueue<Task> queue = new JobQueue<>();
   private final Map<DomainName, CodingProgress> totals = new ConcurrentHashMap<>();
 
   private final Map<DomainName, SetCoding> settings = new HashMap<>();
   private final Map<ChunkId, CodingProgress> represented = new HashMap<>();
   private final Set<ChunkId> queued = new LinkedHashSet<>();
-
-  /** When chunks are examined again, such as young ones, in epoch seconds. */
-  private final DueQueue<ChunkId> ripening = new DueQueue<>();
-
-  /** The cluster at the last pass over all chunks; empty if one is due. */
-  private volatile Optional<Membership> examined = Optional.empty();
 
   public CodingScheduler(
       MetadataLog log,
@@ -85,10 +97,13 @@ public final class CodingScheduler {
   }
 
   public void start(ActorSystem<?> system) {
-    local.subscribe(changedChunks::add);
-    catalog.states().subscribe(changedChunks::add, () -> examined = Optional.empty());
-    catalog.subscribe(changedDomains::add);
-    changedDomains.addAll(catalog.withCoding());
+    local.subscribe(chunk -> onChunkChanged(chunk, true));
+    catalog
+        .states()
+        .subscribe(chunk -> onChunkChanged(chunk, false), () -> queue.add(All.EXAMINE_CHUNKS));
+    view.onChange(() -> queue.add(All.EXAMINE_CHUNKS));
+    catalog.subscribe(domain -> queue.add(new Domain(domain)));
+    catalog.withCoding().forEach(domain -> queue.add(new Domain(domain)));
     PermanentActor.start(
         system,
         Behaviors.<CodingReports.GetProgress>receiveMessage(
@@ -103,26 +118,67 @@ public final class CodingScheduler {
             }),
         CodingReports.NAME,
         Props.empty());
-    BackgroundTask.repeat(system, CodingReports.NAME, INTERVAL, this::run);
+    local.jobs().start("coding", queue, this);
   }
 
-  private void run() {
-    BackgroundTask.drain(changedDomains, this::onDomainChanged);
-    Optional<Membership> membership = Optional.of(view.membership());
-    if (!membership.equals(examined)) {
-      examined = membership;
+  private void onChunkChanged(ChunkId chunk, boolean mayBeDropped) {
+    if (local
+        .replicaOf(chunk)
+        .map(it -> catalog.policy(it.info().domain()).bucket().coding().isPresent())
+        .orElse(mayBeDropped)) {
+      queue.add(new Chunk(chunk));
+    }
+  }
+
+  @Override
+  public Step step(Task task) {
+    if (task instanceof Chunk chunk) {
+      examine(chunk.id());
+    } else if (task instanceof Domain domain) {
+      onDomainChanged(domain.name());
+    } else if (task == All.EXAMINE_CHUNKS) {
       settings.keySet().forEach(this::markAll);
+    } else {
+      return beginConversions();
     }
-    changedChunks.addAll(ripening.poll(Instant.now().getEpochSecond(), Integer.MAX_VALUE));
-    BackgroundTask.drain(changedChunks, this::examine);
-    long converting =
-        totals.values().stream().mapToLong(it -> it.count(CodingStatus.CONVERTING)).sum();
-    if (view.isSettled() && view.missing().isEmpty()) {
-      queued.stream()
-          .limit(Math.max(0, MAX_CONVERSIONS - converting))
-          .toList()
-          .forEach(this::convert);
+    if (!queued.isEmpty()) {
+      queue.addAfter(All.BEGIN_CONVERSIONS, INTERVAL);
     }
+    return Step.DONE;
+  }
+
+  @Override
+  public String describe(Task task) {
+    return task instanceof Chunk chunk ? chunk.id().toString() : "chunks to convert";
+  }
+
+  @Override
+  public long backlog(long queuedTasks) {
+    return total(CodingStatus.QUEUED) + total(CodingStatus.CONVERTING);
+  }
+
+  private long total(CodingStatus status) {
+    return totals.values().stream().mapToLong(it -> it.count(status)).sum();
+  }
+
+  private Step beginConversions() {
+    List<String> missing = view.missing();
+    List<ChunkId> next =
+        queued.stream()
+            .limit(Math.max(0, MAX_CONVERSIONS - total(CodingStatus.CONVERTING)))
+            .toList();
+    if (next.isEmpty()) {
+      return Step.DONE;
+    } else if (!missing.isEmpty()) {
+      return Step.blocked("waiting for " + String.join(", ", missing));
+    } else if (!view.isSettled()) {
+      return Step.after(view.untilSettled());
+    }
+    boolean hasBegun = false;
+    for (ChunkId chunk : next) {
+      hasBegun |= convert(chunk);
+    }
+    return hasBegun ? Step.DONE : Step.blocked("the metadata log has not recorded a conversion");
   }
 
   private void onDomainChanged(DomainName domain) {
@@ -134,12 +190,11 @@ public final class CodingScheduler {
   }
 
   private void markAll(DomainName domain) {
-    local.ofDomain(domain).values().forEach(replica -> changedChunks.add(replica.info().id()));
+    local.ofDomain(domain).values().forEach(replica -> queue.add(new Chunk(replica.info().id())));
   }
 
   private void examine(ChunkId chunk) {
     queued.remove(chunk);
-    ripening.remove(chunk);
     Optional<CodingProgress> share =
         local
             .replicaOf(chunk)
@@ -204,12 +259,12 @@ public final class CodingScheduler {
         || local.blobs().orElseThrow().files().hasDamagedWholeBlobs(chunk);
   }
 
-  /** Damage and its repair change no state. */
+  /** Polls a chunk, because neither damage nor its repair raises an event. */
   private void examineAgain(ChunkId chunk) {
-    ripening.schedule(chunk, Instant.now().plus(DAMAGE_INTERVAL).getEpochSecond());
+    queue.addAfter(new Chunk(chunk), DAMAGE_INTERVAL);
   }
 
-  /** Judges a chunk that is not coded, and queues or schedules it if it is to be. */
+  /** Returns the status of a chunk that is not coded, and queues the chunk if it qualifies. */
   private CodingStatus statusOf(
       ChunkId chunk, ChunkState state, PublishedReplica replica, boolean pays) {
     SetCoding setting = settings.get(replica.info().domain());
@@ -221,7 +276,8 @@ public final class CodingScheduler {
     } else if (!pays) {
       return CodingStatus.SMALL_VALUES;
     } else if (ripe > Instant.now().getEpochSecond()) {
-      ripening.schedule(chunk, ripe);
+      long seconds = Math.min(ripe - Instant.now().getEpochSecond(), MAX_WAIT.toSeconds());
+      queue.addAfter(new Chunk(chunk), Duration.ofSeconds(seconds));
       return CodingStatus.TOO_YOUNG;
     } else if (!state.isConvertible()
         || replica.times().isEmpty()
@@ -245,16 +301,15 @@ public final class CodingScheduler {
         && new ChunkRecord.CodeChunk(chunk, state.inSync()).stateAfter(log.image()).isPresent();
   }
 
-  /** A record that is lost or rejected sends the chunk to the end of the queue. */
-  private void convert(ChunkId chunk) {
-    catalog
-        .states()
-        .find(chunk)
-        .ifPresent(
-            state ->
-                log.propose(new ChunkRecord.CodeChunk(chunk, state.inSync()), PROPOSAL_TIMEOUT)
-                    .toCompletableFuture()
-                    .join());
-    changedChunks.add(chunk);
+  /** Returns whether a conversion has begun. If not, the chunk goes to the end of the queue. */
+  private boolean convert(ChunkId chunk) {
+    Optional<ProposalOutcome> outcome =
+        catalog
+            .states()
+            .find(chunk)
+            .map(state -> new ChunkRecord.CodeChunk(chunk, state.inSync()))
+            .map(record -> log.propose(record, PROPOSAL_TIMEOUT).toCompletableFuture().join());
+    queue.add(new Chunk(chunk));
+    return outcome.equals(Optional.of(ProposalOutcome.APPLIED));
   }
 }

@@ -4,6 +4,9 @@ import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.coding.Fragment;
 import dev.ringo.format.coding.Slot;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.host.MetadataLog;
@@ -13,21 +16,16 @@ import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.Fragments;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkState;
-import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
@@ -36,26 +34,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the whole blobs of this node's replicas by fragments, once all slots of their chunks are
- * filled. Each step may be repeated. Runs on its own thread.
+ * filled. Each step may be repeated. An item is a chunk, or empty for the search for leftovers.
  *
  * <pre>
  *   sync own fragments ──> the others verify their files ──> the release is recorded and saved ──> delete
  * </pre>
  */
-public final class Converter {
+public final class Converter implements Job<Optional<ChunkId>> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Converter.class);
 
-  private static final Duration INTERVAL = Duration.ofMillis(500);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-
-  /**
-   * A retry reads everything again, so it also waits this many times as long as the attempt took.
-   */
-  private static final int RETRY_FACTOR = 5;
-
+  private static final Duration START_DELAY = Duration.ofSeconds(1);
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** The time between finding leftovers and handling them. */
+  private static final Duration LEFTOVER_DELAY = Duration.ofSeconds(10);
 
   /** Shorter than the hour for which a chunk stays unchecked after it has received a fragment. */
   private static final Duration LEFTOVER_INTERVAL = Duration.ofMinutes(10);
@@ -69,10 +63,7 @@ public final class Converter {
   private final LocalReplicaInventory local;
   private final Fragments fragments;
 
-  private final Set<ChunkId> changed = ConcurrentHashMap.newKeySet();
-  private final DueQueue<ChunkId> due = new DueQueue<>();
-  private final long originNanos = System.nanoTime();
-  private long nextLeftoverSearch;
+  private final JobQueue<Optional<ChunkId>> queue = new JobQueue<>();
 
   public Converter(
       ActorSystem<?> system,
@@ -94,83 +85,72 @@ public final class Converter {
 
   public void start() {
     Runnable markAll = () -> catalog.withCoding().forEach(this::markAll);
-    local.subscribe(changed::add);
-    states.subscribe(changed::add, markAll);
+    local.subscribe(this::onChange);
+    states.subscribe(this::onChange, markAll);
     markAll.run();
-    BackgroundTask.repeat(system, "ringo-converter", INTERVAL, this::run);
+    queue.addAfter(Optional.empty(), START_DELAY);
+    local.jobs().start("conversion", queue, this);
   }
 
   private void markAll(DomainName domain) {
-    local.ofDomain(domain).values().forEach(replica -> changed.add(replica.info().id()));
+    local.ofDomain(domain).values().forEach(replica -> onChange(replica.info().id()));
   }
 
-  private long now() {
-    return System.nanoTime() - originNanos;
-  }
-
-  private void run() {
-    BackgroundTask.drain(changed, this::scheduleIfWhole);
-    if (now() >= nextLeftoverSearch && log.hasImage()) {
-      nextLeftoverSearch = now() + LEFTOVER_INTERVAL.toNanos();
-      scheduleLeftovers();
+  private void onChange(ChunkId chunk) {
+    if (isWhole(chunk)) {
+      queue.add(Optional.of(chunk));
     }
-    for (ChunkId chunk : due.poll(now(), Integer.MAX_VALUE)) {
-      long start = now();
-      try {
-        convert(chunk);
-      } catch (IOException | RuntimeException e) {
-        LOG.info("The whole values of {} stay for now: {}", chunk, e.toString());
-        due.schedule(
-            chunk,
-            now()
-                + RETRY_DELAY.toNanos()
-                + RETRY_FACTOR * Math.min(now() - start, TIMEOUT.toNanos()));
+  }
+
+  @Override
+  public Step step(Optional<ChunkId> item) throws IOException {
+    if (item.isPresent()) {
+      return isWhole(item.get()) || hasLeftovers(item.get()) ? convert(item.get()) : Step.DONE;
+    } else if (!log.hasImage()) {
+      return Step.after(START_DELAY);
+    }
+    for (ChunkId chunk : fragments.files().unchecked().chunks()) {
+      if (hasLeftovers(chunk)) {
+        queue.addAfter(Optional.of(chunk), LEFTOVER_DELAY);
       }
     }
+    return Step.after(LEFTOVER_INTERVAL);
   }
 
-  private void scheduleIfWhole(ChunkId chunk) {
-    local
+  @Override
+  public String describe(Optional<ChunkId> item) {
+    return item.map(ChunkId::toString).orElse("the search for leftovers");
+  }
+
+  /** Whether this node's replica of a coded chunk has yet to release its whole blobs. */
+  private boolean isWhole(ChunkId chunk) {
+    return local
         .replicaOf(chunk)
-        .filter(
-            replica ->
-                replica.isClosed()
-                    && catalog.policy(replica.info().domain()).bucket().coding().isPresent()
-                    && states
-                        .find(chunk)
-                        .flatMap(it -> it.releasing(replica.replica()))
-                        .isPresent())
-        .ifPresent(any -> due.schedule(chunk, now()));
+        .filter(PublishedReplica::isClosed)
+        .filter(own -> catalog.policy(own.info().domain()).bucket().coding().isPresent())
+        .flatMap(own -> states.find(chunk).flatMap(it -> it.releasing(own.replica())))
+        .isPresent();
   }
 
-  /** Finds the files that a crash after the release, a rollback or an earlier replica has left. */
-  private void scheduleLeftovers() {
-    try {
-      for (ChunkId chunk : fragments.files().unchecked().chunks()) {
-        Optional<Slot> slot =
-            local
-                .replicaOf(chunk)
-                .flatMap(own -> states.find(chunk).flatMap(it -> it.slotOf(own.replica())));
-        if (slot.isPresent() && !fragments.files().filesOutside(chunk, slot.get()).isEmpty()) {
-          due.schedule(chunk, now() + RETRY_DELAY.toNanos());
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Whether a crash after the release, a rollback or an earlier replica has left files. */
+  private boolean hasLeftovers(ChunkId chunk) throws IOException {
+    Optional<Slot> slot =
+        local
+            .replicaOf(chunk)
+            .flatMap(own -> states.find(chunk).flatMap(it -> it.slotOf(own.replica())));
+    return slot.isPresent() && !fragments.files().filesOutside(chunk, slot.get()).isEmpty();
   }
 
-  private void convert(ChunkId chunk) throws IOException {
+  private Step convert(ChunkId chunk) throws IOException {
     Optional<PublishedReplica> replica = local.replicaOf(chunk).filter(PublishedReplica::isClosed);
     Optional<ChunkState> state =
         replica.flatMap(
             own -> states.find(chunk).filter(it -> it.hasAllSlots() && it.contains(own.replica())));
     if (state.isEmpty()) {
-      return;
+      return Step.DONE;
     } else if (!state.get().inSync().stream()
         .allMatch(it -> view.membership().reaches(it.storeId()))) {
-      due.schedule(chunk, now() + RETRY_DELAY.toNanos());
-      return;
+      return Step.blocked("a node with one of its fragments is unreachable");
     }
     ReplicaId self = replica.get().replica();
     Slot slot = state.get().coding().orElseThrow().slotOf(self);
@@ -181,15 +161,19 @@ public final class Converter {
             .toList();
     for (BlobRef blob : blobs) {
       write(chunk, new Fragment(blob, slot));
+      queue.onProgress();
     }
     for (ReplicaId other : state.get().inSync()) {
-      if (!other.equals(self)) {
-        verify(other, chunk, blobs);
+      if (!other.equals(self) && !blobs.stream().allMatch(blob -> isSound(other, chunk, blob))) {
+        return Step.blocked("node " + other.node() + " has not verified its fragments");
       }
     }
-    release(chunk, self);
+    if (!release(chunk, self)) {
+      return Step.blocked("the metadata log has not recorded the release of the whole values");
+    }
     fragments.files().retainOnly(chunk, slot);
     LOG.debug("Converted the replica of {} to slot {}", chunk, slot);
+    return Step.DONE;
   }
 
   private void write(ChunkId chunk, Fragment fragment) throws IOException {
@@ -208,22 +192,19 @@ public final class Converter {
     }
   }
 
-  private void verify(ReplicaId other, ChunkId chunk, List<BlobRef> blobs) throws IOException {
-    for (BlobRef blob : blobs) {
-      if (rpc.<BlobHost.Command, BlobHost.Checked>await(
-              other.node(),
-              BlobHost.NAME,
-              replyTo -> new BlobHost.Check(chunk, blob, replyTo),
-              TIMEOUT)
-          .filter(reply -> reply.state().isSound())
-          .isEmpty()) {
-        throw new IOException("node " + other.node() + " has not verified its fragment of " + blob);
-      }
-    }
+  private boolean isSound(ReplicaId other, ChunkId chunk, BlobRef blob) {
+    queue.onProgress();
+    return rpc.<BlobHost.Command, BlobHost.Checked>await(
+            other.node(),
+            BlobHost.NAME,
+            replyTo -> new BlobHost.Check(chunk, blob, replyTo),
+            TIMEOUT)
+        .filter(reply -> reply.state().isSound())
+        .isPresent();
   }
 
-  /** Returns once no recovery of the metadata that includes this node can lose the release. */
-  private void release(ChunkId chunk, ReplicaId self) throws IOException {
+  /** Returns true once no recovery of the metadata that includes this node can lose the release. */
+  private boolean release(ChunkId chunk, ReplicaId self) {
     ChunkRecord release = new ChunkRecord.ReleaseWholeBlobs(chunk, self);
     if (release.stateAfter(log.image()).isPresent()) {
       log.propose(release, TIMEOUT).toCompletableFuture().join();
@@ -237,12 +218,13 @@ public final class Converter {
                 .flatMap(it -> it.slotOf(self))
                 .isPresent();
     if (!isReleased) {
-      throw new IOException("the metadata log has not recorded their release");
+      return false;
     }
     log.whenSaved()
         .toCompletableFuture()
         .copy()
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
+    return true;
   }
 }
