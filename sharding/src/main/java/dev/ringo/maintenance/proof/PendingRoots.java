@@ -3,80 +3,69 @@ package dev.ringo.maintenance.proof;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The closed chunks that a node owns or has owned, as long as it has their replicas, and for each
- * domain the one up to which roots have to be recorded. Times are nanoseconds. Pure; not
- * thread-safe.
+ * domain the one up to which roots have to be recorded. Pure; not thread-safe.
  */
 final class PendingRoots {
 
-  private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
-
-  private record Pending(ChunkInfo chunk, long due, Duration backoff) {
-    Pending postponed(long now) {
-      Duration next = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
-      return new Pending(chunk, now + backoff.toNanos(), next);
-    }
-  }
-
   private final Map<ChunkId, ChunkInfo> owned = new HashMap<>();
-  private final Map<DomainName, Pending> pending = new HashMap<>();
+  private final Map<DomainName, ChunkInfo> pending = new HashMap<>();
+  private final Consumer<DomainName> onPending;
+
+  /**
+   * @param onPending is told when a domain has roots to record
+   */
+  PendingRoots(Consumer<DomainName> onPending) {
+    this.onPending = onPending;
+  }
 
   Optional<ChunkInfo> find(ChunkId id) {
     return Optional.ofNullable(owned.get(id));
   }
 
   /** Notes a local replica, which may have replaced one with another creation id. */
-  void onPublished(ChunkId id, ChunkInfo chunk, boolean needsRoot, long now) {
+  void onPublished(ChunkId id, ChunkInfo chunk, boolean needsRoot) {
     if (!chunk.equals(owned.get(id))) {
-      onRemoved(id, now);
+      onRemoved(id);
       if (needsRoot) {
         owned.put(id, chunk);
-        schedule(chunk, now);
+        schedule(chunk);
       }
     }
   }
 
   /** Gives up a chunk, but not the earlier ones whose roots would have been recorded with it. */
-  void onRemoved(ChunkId id, long now) {
+  void onRemoved(ChunkId id) {
     ChunkInfo chunk = owned.remove(id);
-    Pending next = chunk == null ? null : pending.get(chunk.domain());
-    if (next != null && next.chunk().equals(chunk)) {
-      pending.remove(chunk.domain());
+    if (chunk != null && pending.remove(chunk.domain(), chunk)) {
       owned.values().stream()
           .filter(other -> other.domain().equals(chunk.domain()))
-          .forEach(other -> schedule(other, now));
+          .forEach(this::schedule);
     }
   }
 
-  void scheduleAll(long now) {
-    owned.values().forEach(chunk -> schedule(chunk, now));
+  void scheduleAll() {
+    owned.values().forEach(this::schedule);
   }
 
-  private void schedule(ChunkInfo chunk, long now) {
+  private void schedule(ChunkInfo chunk) {
     pending.merge(
-        chunk.domain(),
-        new Pending(chunk, now, MIN_BACKOFF),
-        (known, fresh) -> known.chunk().number() > chunk.number() ? known : fresh);
+        chunk.domain(), chunk, (known, fresh) -> known.number() > fresh.number() ? known : fresh);
+    onPending.accept(chunk.domain());
   }
 
-  List<ChunkInfo> due(long now) {
-    return pending.values().stream().filter(it -> now - it.due() >= 0).map(Pending::chunk).toList();
+  /** Returns the chunk up to which a domain's roots have to be recorded. */
+  Optional<ChunkInfo> lastOf(DomainName domain) {
+    return Optional.ofNullable(pending.get(domain));
   }
 
   void complete(DomainName domain) {
     pending.remove(domain);
-  }
-
-  void postpone(DomainName domain, long now) {
-    pending.computeIfPresent(domain, (key, next) -> next.postponed(now));
   }
 }

@@ -1,12 +1,14 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
+import dev.ringo.maintenance.RequestingJob;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
@@ -21,25 +23,39 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The task that extends a domain's {@link RootChain} when a chunk that this node owns on the ring
- * is closed, and removes roots when such a chunk is dropped. A recorded root implies those before
- * it, so a restart costs one table read per domain with closed chunks.
+ * The job that extends a domain's {@link RootChain} when a chunk that this node owns on the ring is
+ * closed, and removes roots when such a chunk is dropped. A recorded root implies those before it,
+ * so a restart costs one table read per domain with closed chunks.
  */
-public final class RootRecorder {
+public final class RootRecorder implements RequestingJob<RootRecorder.Task> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RootRecorder.class);
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  /** One extension of a chain serves all chunks that close within this time. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** An item of the job. */
+  sealed interface Task {}
+
+  /** A chunk whose replica or state has changed. */
+  private record Examine(ChunkId chunk) implements Task {}
+
+  /** A chunk whose recorded root may be outdated. */
+  private record Verify(ChunkInfo chunk) implements Task {}
+
+  private record Extend(DomainName domain) implements Task {}
+
+  private enum Change implements Task {
+    /** The ring, or the table of roots, may have changed. */
+    CLUSTER,
+    ALL_CHUNKS
+  }
 
   private final ActorSystem<?> system;
   private final Provers provers;
@@ -49,17 +65,12 @@ public final class RootRecorder {
   private final ClosedRoots roots;
   private final NodeId self;
 
-  /** The chunks whose replicas have changed since the last check. */
-  private final Set<ChunkId> changed = ConcurrentHashMap.newKeySet();
-
-  private final AtomicBoolean hasBulkChange = new AtomicBoolean();
-  private final PendingRoots pending = new PendingRoots();
+  private final JobQueue<Task> queue = new JobQueue<>();
+  private final PendingRoots pending =
+      new PendingRoots(domain -> queue.addAfter(new Extend(domain), DELAY));
 
   /** The closed replicas here whose chunks had an unclean election: another log may exist. */
   private final Map<ChunkId, Recovered> recovered = new HashMap<>();
-
-  /** The chunks whose recorded roots may be outdated, and when to compare them, in nanoseconds. */
-  private final Map<ChunkInfo, Long> suspect = new HashMap<>();
 
   private record Recovered(ChunkInfo chunk, ReplicaId replica) {}
 
@@ -96,52 +107,64 @@ public final class RootRecorder {
       ClosedRoots roots) {
     ChunkProver.start(system, log, catalog, local);
     RootRecorder recorder = new RootRecorder(system, view, rpc, catalog, local, roots);
-    recorder.replicas.subscribe(recorder.changed::add);
-    recorder
-        .catalog
+    JobQueue<Task> queue = recorder.queue;
+    local.subscribe(chunk -> queue.add(new Examine(chunk)));
+    catalog
         .states()
-        .subscribe(recorder.changed::add, () -> recorder.hasBulkChange.set(true));
-    BackgroundTask.repeat(system, "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
+        .subscribe(
+            chunk -> local.replicaOf(chunk).ifPresent(any -> queue.add(new Examine(chunk))),
+            () -> queue.add(Change.ALL_CHUNKS));
+    catalog.subscribe(domain -> queue.add(Change.CLUSTER));
+    view.onChange(() -> queue.add(Change.CLUSTER));
+    queue.add(Change.CLUSTER);
+    local.jobs().start("proofs", queue, recorder);
   }
 
-  /** Handles the changes since the last check, and the retries that are due. Blocks its thread. */
-  private void check() {
+  @Override
+  public Step step(Task task) {
+    if (task instanceof Extend extend) {
+      return extend(extend.domain());
+    } else if (task instanceof Verify verify) {
+      return verify(verify.chunk());
+    } else if (task instanceof Examine examine) {
+      ChunkId chunk = examine.chunk();
+      trackRecovery(chunk);
+      replicas
+          .replicaOf(chunk)
+          .ifPresentOrElse(replica -> onPublished(chunk, replica), () -> onRemoved(chunk));
+    } else {
+      onChange(task == Change.ALL_CHUNKS);
+    }
+    return Step.DONE;
+  }
+
+  @Override
+  public String describe(Task task) {
+    if (task instanceof Extend extend) {
+      return "domain " + extend.domain();
+    } else if (task instanceof Verify verify) {
+      return "chunk " + verify.chunk().number() + " of " + verify.chunk().domain();
+    }
+    return task instanceof Examine examine ? examine.chunk().toString() : "all chunks";
+  }
+
+  private void onChange(boolean isOfAllChunks) {
     Ring ring = view.membership().ring();
     DomainName currentTable = catalog.current(BuiltInTables.ROOTS);
     if (!currentTable.equals(table)) {
       table = currentTable;
-      pending.scheduleAll(System.nanoTime());
+      pending.scheduleAll();
     }
-    if (hasBulkChange.getAndSet(false)
-        || !ring.hosts().equals(hosts)
-        || !ring.demoted().equals(demoted)) {
+    if (isOfAllChunks || !ring.hosts().equals(hosts) || !ring.demoted().equals(demoted)) {
       demoted = ring.demoted();
       hosts = ring.hosts();
-      changed.addAll(replicas.ofDomains().keySet());
+      replicas.ofDomains().keySet().forEach(chunk -> queue.add(new Examine(chunk)));
       // Returning nodes may bring the roots of their own logs.
-      recovered.values().forEach(it -> suspect.putIfAbsent(it.chunk(), System.nanoTime()));
-    }
-    for (ChunkId chunk : List.copyOf(changed)) {
-      changed.remove(chunk);
-      trackRecovery(chunk);
-      replicas
-          .replicaOf(chunk)
-          .ifPresentOrElse(replica -> onPublished(chunk, replica, ring), () -> onRemoved(chunk));
-    }
-    suspect.keySet().stream()
-        .filter(chunk -> System.nanoTime() - suspect.get(chunk) >= 0)
-        .findAny()
-        .ifPresent(this::repair);
-    for (ChunkInfo chunk : pending.due(System.nanoTime())) {
-      if (catalog.isRemoved(chunk) || tryRecord(chunk)) {
-        pending.complete(chunk.domain());
-      } else {
-        pending.postpone(chunk.domain(), System.nanoTime());
-      }
+      recovered.values().forEach(it -> queue.add(new Verify(it.chunk())));
     }
   }
 
-  /** Suspects a chunk's root when a recovered replica is closed, and when another log wins. */
+  /** Has a chunk's root verified when a recovered replica is closed, and when another log wins. */
   private void trackRecovery(ChunkId id) {
     Recovered now =
         replicas
@@ -153,30 +176,24 @@ public final class RootRecorder {
             .orElse(null);
     Recovered before = now == null ? recovered.remove(id) : recovered.put(id, now);
     if (!Objects.equals(before, now)) {
-      suspect.put(Objects.requireNonNullElse(now, before).chunk(), System.nanoTime());
+      queue.add(new Verify(Objects.requireNonNullElse(now, before).chunk()));
     }
   }
 
-  private void repair(ChunkInfo chunk) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    RootChain chain = chainOf(chunk, deadline);
-    suspect.put(chunk, deadline + TIMEOUT.toNanos());
-    try {
-      if (catalog.isRemoved(chunk) || await(chain.repairFrom(chunk.number()))) {
-        suspect.remove(chunk);
-      }
-    } catch (CompletionException e) {
-      LOG.debug("Cannot verify the root of {} yet: {}", chunk.id(), e.toString());
-    }
+  private Step verify(ChunkInfo chunk) {
+    return catalog.isRemoved(chunk) || await(chainOf(chunk).repairFrom(chunk.number()))
+        ? Step.DONE
+        : Step.blocked("its replicas do not respond, or disagree on its root");
   }
 
-  private void onPublished(ChunkId chunk, PublishedReplica replica, Ring ring) {
+  private void onPublished(ChunkId chunk, PublishedReplica replica) {
+    Ring ring = view.membership().ring();
     boolean needsRoot =
         replica.isClosed()
             && !replica.info().isTable()
             && !ring.isEmpty()
             && recorderOf(chunk, ring).equals(self);
-    pending.onPublished(chunk, replica.info(), needsRoot, System.nanoTime());
+    pending.onPublished(chunk, replica.info(), needsRoot);
   }
 
   /**
@@ -191,25 +208,18 @@ public final class RootRecorder {
   }
 
   private void onRemoved(ChunkId id) {
-    try {
-      pending.find(id).filter(catalog::isRemoved).ifPresent(this::removeRootsBefore);
-      pending.onRemoved(id, System.nanoTime());
-    } catch (CompletionException e) {
-      LOG.debug("Cannot remove the roots before {} yet: {}", id, e.toString());
-      changed.add(id);
-    }
+    pending.find(id).filter(catalog::isRemoved).ifPresent(this::removeRootsBefore);
+    pending.onRemoved(id);
   }
 
-  /** Records the roots up to a chunk; returns false if that is not possible yet. */
-  private boolean tryRecord(ChunkInfo chunk) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    RootChain chain = chainOf(chunk, deadline);
-    try {
-      return await(chain.rootOf(chunk.number())).isPresent();
-    } catch (CompletionException e) {
-      LOG.debug("Cannot record the root of {} yet: {}", chunk.id(), e.toString());
-      return false;
+  /** Records the roots up to a domain's last pending chunk. */
+  private Step extend(DomainName domain) {
+    Optional<ChunkInfo> last = pending.lastOf(domain).filter(it -> !catalog.isRemoved(it));
+    if (last.isPresent() && await(chainOf(last.get()).rootOf(last.get().number())).isEmpty()) {
+      return Step.blocked("a chunk up to " + last.get().number() + " has no root yet");
     }
+    pending.complete(domain);
+    return Step.DONE;
   }
 
   /** Removes the roots before an expired chunk to which no existing chunk is chained. */
@@ -236,7 +246,8 @@ public final class RootRecorder {
     return result.toCompletableFuture().orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  private RootChain chainOf(ChunkInfo chunk, long deadline) {
+  private RootChain chainOf(ChunkInfo chunk) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     return new RootChain(
         system, provers, catalog, roots, chunk.domain(), chunk.creation(), deadline);
   }

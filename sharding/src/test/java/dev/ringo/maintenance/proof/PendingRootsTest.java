@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 final class PendingRootsTest {
 
-  private final PendingRoots roots = new PendingRoots();
+  private final PendingRoots roots = new PendingRoots(domain -> {});
 
   private ChunkInfo publish(long number, long creation, boolean needsRoot) {
     ChunkInfo chunk = new ChunkInfo(DomainName.of("d"), number, 2, false, false, creation);
-    roots.onPublished(chunk.id(), chunk, needsRoot, 0);
+    roots.onPublished(chunk.id(), chunk, needsRoot);
     return chunk;
   }
 
@@ -20,19 +20,19 @@ final class PendingRootsTest {
   void aDroppedReplicaGivesWayToEarlierChunks() {
     ChunkInfo loser = publish(5, 2, true);
     ChunkInfo winner = publish(1, 1, true);
-    assertThat(roots.due(0)).containsExactly(loser);
+    assertThat(roots.lastOf(DomainName.of("d"))).contains(loser);
 
-    roots.onRemoved(loser.id(), 0);
-    assertThat(roots.due(0)).containsExactly(winner);
+    roots.onRemoved(loser.id());
+    assertThat(roots.lastOf(DomainName.of("d"))).contains(winner);
   }
 
   @Test
   void aReplicaOfAnotherCreationEndsTheRetries() {
     publish(0, 2, true);
     publish(0, 1, false);
-    assertThat(roots.due(0)).isEmpty();
+    assertThat(roots.lastOf(DomainName.of("d"))).isEmpty();
 
     ChunkInfo closed = publish(0, 1, true);
-    assertThat(roots.due(0)).containsExactly(closed);
+    assertThat(roots.lastOf(DomainName.of("d"))).contains(closed);
   }
 }
