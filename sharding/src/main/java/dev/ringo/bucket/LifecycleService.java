@@ -2,7 +2,11 @@ package dev.ringo.bucket;
 
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.journal.ConfigSection;
+import dev.ringo.maintenance.RequestingJob;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.clock.ClusterClock;
@@ -10,7 +14,6 @@ import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Lifecycle;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,21 +21,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LifecyclePass} over each of this node's buckets every day, and when its rules
- * change. Buckets take turns. Runs on its own thread.
+ * The job that runs a {@link LifecyclePass} over each of this node's buckets every day, and when
+ * its rules change. A step handles one page, so buckets take turns.
  */
-public final class LifecycleService {
+public final class LifecycleService implements RequestingJob<DomainName> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LifecycleService.class);
   private static final String SETTING = "value.lifecycle-day";
   private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -45,7 +42,9 @@ public final class LifecycleService {
   private final Supplier<Optional<TrustedTime>> clock;
   private final Duration day;
   private final Map<DomainName, LifecyclePass> passes = new HashMap<>();
-  private final Map<DomainName, Long> pausedUntilNanos = new HashMap<>();
+
+  /** When new rules take effect. */
+  private final Map<DomainName, Long> startNanos = new HashMap<>();
 
   private LifecycleService(
       ActorSystem<?> system,
@@ -68,72 +67,64 @@ public final class LifecycleService {
       ClusterView view,
       ClusterClock clock,
       Catalog catalog,
-      ObjectStore objects) {
+      ObjectStore objects,
+      Jobs jobs) {
     Config ringo = system.settings().config().getConfig("ringo");
     Duration day = ringo.getDuration(SETTING);
     new ConfigSection(ringo, "ringo").require(day.toSeconds() >= 1, SETTING, "at least 1 s");
     LifecycleService service =
         new LifecycleService(system, view, catalog, objects, clock::trusted, day);
-    BackgroundTask.repeatWhenDue(
-        system,
-        "ringo-lifecycle",
-        service.interval(),
-        new Semaphore(0),
-        () -> {
-          long start = System.nanoTime();
-          // Pauses for as long as it has worked.
-          return service.advance()
-              ? Duration.ofNanos(System.nanoTime() - start)
-              : service.interval();
+    JobQueue<DomainName> queue = new JobQueue<>();
+    catalog.subscribe(
+        name -> {
+          if (service.hasRules(name)) {
+            queue.add(name);
+          }
         });
+    catalog.buckets().filter(service::hasRules).forEach(queue::add);
+    jobs.start("lifecycle", queue, service);
+  }
+
+  private boolean hasRules(DomainName name) {
+    return !catalog.isDeleted(name) && !catalog.policy(name).bucket().rules().lifecycle().isEmpty();
   }
 
   private Duration interval() {
     return Collections.min(List.of(MAX_INTERVAL, day.dividedBy(MIN_CHECKS_PER_DAY)));
   }
 
-  /** Handles a page of each bucket that is due, and returns whether there was any. Blocks. */
-  private boolean advance() {
-    List<Bucket> ruled =
-        buckets.list().stream().filter(it -> !it.rules().lifecycle().isEmpty()).toList();
-    passes.keySet().retainAll(ruled.stream().map(Bucket::name).collect(Collectors.toSet()));
-    pausedUntilNanos.values().removeIf(due -> System.nanoTime() - due >= 0);
-    boolean hasWorked = false;
-    for (Bucket bucket : ruled) {
-      try {
-        hasWorked |=
-            !pausedUntilNanos.containsKey(bucket.name())
-                && clock.get().filter(now -> advance(bucket, now)).isPresent();
-      } catch (CompletionException e) {
-        pausedUntilNanos.put(bucket.name(), System.nanoTime() + interval().toNanos());
-        LOG.warn(
-            "The lifecycle rules of {} failed and will be retried: {}",
-            bucket.name(),
-            e.getMessage());
-      }
+  @Override
+  public Step step(DomainName name) {
+    Optional<Bucket> bucket = buckets.find(name).filter(it -> !it.rules().lifecycle().isEmpty());
+    if (bucket.isEmpty()) {
+      passes.remove(name);
+      startNanos.remove(name);
+      return hasRules(name) ? Step.after(interval()) : Step.DONE;
     }
-    return hasWorked;
+    return clock.get().map(now -> advance(bucket.get(), now)).orElse(Step.after(interval()));
   }
 
-  private boolean advance(Bucket bucket, TrustedTime now) {
+  private Step advance(Bucket bucket, TrustedTime now) {
     Lifecycle rules = new Lifecycle(bucket.rules().lifecycle(), day);
     LifecyclePass pass = passes.get(bucket.name());
     if (pass == null || !pass.applies(rules)) {
-      // Leaves a moment to take a wrong rule back.
-      pausedUntilNanos.put(
+      // Wait before applying new rules, so that a wrong one can be taken back.
+      startNanos.put(
           bucket.name(), System.nanoTime() + Math.min(MAX_INTERVAL.toNanos(), day.toNanos() / 5));
-      passes.put(bucket.name(), firstPass(bucket, rules, now));
-      return false;
+      pass = firstPass(bucket, rules, now);
     } else if (pass.isOutdated(now)) {
       pass = new LifecyclePass(system, store, rules, now);
-      passes.put(bucket.name(), pass);
     }
-    if (pass.isDone()
+    passes.put(bucket.name(), pass);
+    long wait = startNanos.get(bucket.name()) - System.nanoTime();
+    if (wait > 0) {
+      return Step.after(Duration.ofNanos(wait));
+    } else if (pass.isDone()
         || !catalog.mayRemoveUnder(bucket.name(), bucket.policy()).toCompletableFuture().join()) {
-      return false;
+      return Step.after(interval());
     }
     pass.advance(bucket, now);
-    return true;
+    return Step.MORE;
   }
 
   /**

@@ -4,18 +4,18 @@ import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.Bucket;
-import java.util.List;
+import dev.ringo.ring.DomainName;
+import java.util.Optional;
 
 /** The buckets that this node maintains: those whose first chunk the ring places on it. */
 record LocalBuckets(Catalog catalog, ClusterView view) {
 
-  List<Bucket> list() {
+  /** Returns a bucket if it exists, and this node maintains it. */
+  Optional<Bucket> find(DomainName name) {
     return catalog
-        .buckets()
-        .flatMap(name -> catalog.find(name).stream())
-        .filter(this::isPlacedHere)
-        .map(entry -> new Bucket(entry.domain(), catalog.policy(entry.domain())))
-        .toList();
+        .find(name)
+        .filter(entry -> catalog.policy(name).marksBucket() && isPlacedHere(entry))
+        .map(entry -> new Bucket(name, catalog.policy(name)));
   }
 
   private boolean isPlacedHere(CatalogEntry entry) {

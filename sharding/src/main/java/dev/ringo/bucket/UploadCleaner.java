@@ -6,7 +6,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.format.Arrival;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.journal.ConfigSection;
+import dev.ringo.maintenance.RequestingJob;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.clock.TrustedTime;
@@ -14,15 +18,14 @@ import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.search.Match;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.request.object.ObjectLog;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Aborts multipart uploads that have received no part for a long time. A bucket is cleaned by the
- * node on which the ring places its first chunk. Runs on its own thread.
+ * node on which the ring places its first chunk.
  */
 public final class UploadCleaner {
 
@@ -66,60 +69,66 @@ public final class UploadCleaner {
       ClusterView view,
       ClusterClock clock,
       Catalog catalog,
-      ObjectStore objects) {
+      ObjectStore objects,
+      Jobs jobs) {
     Config ringo = system.settings().config().getConfig("ringo");
     Duration maxAge = ringo.getDuration(SETTING);
     new ConfigSection(ringo, "ringo").require(maxAge.toSeconds() >= 1, SETTING, "at least 1 s");
     Duration interval = maxAge.dividedBy(PASSES_PER_AGE);
     UploadCleaner cleaner = new UploadCleaner(system, view, catalog, objects, maxAge);
-    BackgroundTask.repeatWhenDue(
-        system,
-        "ringo-upload-cleaner",
-        Collections.min(List.of(interval, MAX_FIRST_DELAY)),
-        new Semaphore(0),
-        () -> {
-          if (catalog.removalPause().isEmpty()) {
-            clock.trusted().ifPresent(cleaner::clean);
+    // The empty item queues all buckets.
+    JobQueue<Optional<DomainName>> queue = new JobQueue<>();
+    queue.addAfter(Optional.empty(), Collections.min(List.of(interval, MAX_FIRST_DELAY)));
+    jobs.start(
+        "upload-cleanup",
+        queue,
+        new RequestingJob<>() {
+          @Override
+          public Step step(Optional<DomainName> bucket) {
+            if (bucket.isEmpty()) {
+              catalog.buckets().map(Optional::of).forEach(queue::add);
+              return Step.after(interval);
+            } else if (catalog.removalPause().isEmpty()) {
+              clock.trusted().ifPresent(now -> cleaner.clean(bucket.get(), now));
+            }
+            return Step.DONE;
           }
-          return interval;
+
+          @Override
+          public String describe(Optional<DomainName> bucket) {
+            return bucket.map(DomainName::toString).orElse("all buckets");
+          }
         });
   }
 
-  /** Cleans this node's buckets once. Blocks. */
-  public void clean(TrustedTime now) {
-    new LocalBuckets(catalog, view).list().forEach(bucket -> clean(bucket, now));
+  /** Cleans a bucket once, if this node maintains it. Blocks. */
+  public void clean(DomainName name, TrustedTime now) {
+    new LocalBuckets(catalog, view).find(name).ifPresent(bucket -> abortOld(bucket, now));
   }
 
-  private void clean(Bucket bucket, TrustedTime now) {
+  private void abortOld(Bucket bucket, TrustedTime now) {
     ObjectStore store = objects.within(REQUEST_TIMEOUT);
     MultipartUploads uploads = store.uploads(bucket);
-    try {
-      long aborted =
-          uploads
-              .index()
-              .all("")
-              .filter(upload -> isOld(upload.initiated(), now))
-              .mapAsync(
-                  1,
-                  upload ->
-                      lastActivity(store.log(), bucket, upload)
-                          .thenCompose(
-                              last ->
-                                  isOld(last, now)
-                                      ? uploads.abort(upload.key(), upload.id())
-                                      : completedFuture(false)))
-              .completionTimeout(BUCKET_TIMEOUT)
-              .runFold(0L, (count, wasOpen) -> wasOpen ? count + 1 : count, system)
-              .toCompletableFuture()
-              .join();
-      if (aborted > 0) {
-        LOG.info("Aborted {} abandoned multipart uploads in {}", aborted, bucket.name());
-      }
-    } catch (CompletionException e) {
-      LOG.warn(
-          "Cleaning the uploads of {} failed and will be retried: {}",
-          bucket.name(),
-          e.getMessage());
+    long aborted =
+        uploads
+            .index()
+            .all("")
+            .filter(upload -> isOld(upload.initiated(), now))
+            .mapAsync(
+                1,
+                upload ->
+                    lastActivity(store.log(), bucket, upload)
+                        .thenCompose(
+                            last ->
+                                isOld(last, now)
+                                    ? uploads.abort(upload.key(), upload.id())
+                                    : completedFuture(false)))
+            .completionTimeout(BUCKET_TIMEOUT)
+            .runFold(0L, (count, wasOpen) -> wasOpen ? count + 1 : count, system)
+            .toCompletableFuture()
+            .join();
+    if (aborted > 0) {
+      LOG.info("Aborted {} abandoned multipart uploads in {}", aborted, bucket.name());
     }
   }
 

@@ -293,12 +293,11 @@ public final class Services implements Extension {
   private ReconcileScheduler startReconciler() {
     Dependents.Search search = replica -> new PartExpiry(view, catalog, local, objects, replica);
     return ReconcileScheduler.start(
-        system,
         transport,
         view,
         catalog,
         local,
-        onMustClose -> Expiry.start(system, view, rpc, clock, catalog, local, search, onMustClose),
+        onMustClose -> Expiry.start(log, view, rpc, clock, catalog, local, search, onMustClose),
         OwnerSettings.from(system.settings().config()),
         owners::route);
   }
@@ -314,8 +313,8 @@ public final class Services implements Extension {
     Compactor.start(actors, approvals, scans, quotas);
     local.blobs().ifPresent(this::startCoding);
     RootRecorder.start(system, log, view, rpc, catalog, local, new ClosedRoots(tables));
-    UploadCleaner.start(system, view, clock, catalog, objects);
-    LifecycleService.start(system, view, clock, catalog, objects);
+    UploadCleaner.start(system, view, clock, catalog, objects, local.jobs());
+    LifecycleService.start(system, view, clock, catalog, objects, local.jobs());
     CatalogExport.start(system, log, local);
     // It visits all replicas when a node fails, which must not delay requests.
     PermanentActor.start(

@@ -1,15 +1,16 @@
 package dev.ringo.entity;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.maintenance.retention.Expiry;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.OwnerMessage;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replica.store.StoreHealth;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -47,9 +47,10 @@ import java.util.stream.Stream;
  * domain or the cluster changes. The {@link WakeRule} decides whether to wake its owner, and the
  * {@link ReconcileQueue} when.
  *
- * <p>Runs on its own thread, and does no disk I/O.
+ * <p>It runs as the job {@code rebuild}, whose only item is that queue, and does no disk I/O.
  */
-public final class ReconcileScheduler {
+public final class ReconcileScheduler implements Job<String> {
+  private static final String ITEM = "chunks to repair or move";
 
   /**
    * Interval at which events are handled. Most states that need an owner pass within it, because
@@ -97,7 +98,7 @@ public final class ReconcileScheduler {
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
   private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasBulkChange = new AtomicBoolean(true);
-  private final Semaphore wakeUp = new Semaphore(0);
+  private final JobQueue<String> wakeUps = new JobQueue<>();
   private final AtomicBoolean hasMemoryGrown = new AtomicBoolean();
   private volatile Set<ChunkId> window = Set.of();
   private volatile ReconcileStats stats = new ReconcileStats(0, 0, 0);
@@ -159,7 +160,6 @@ public final class ReconcileScheduler {
    * @param owners receives the reports
    */
   public static ReconcileScheduler start(
-      ActorSystem<?> system,
       DataTransport transport,
       ClusterView view,
       Catalog catalog,
@@ -176,8 +176,8 @@ public final class ReconcileScheduler {
         .subscribe(scheduler::onChange, () -> scheduler.hasBulkChange.set(true));
     scheduler.limit.onGrowth(scheduler::onMemoryGrowth);
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
-    BackgroundTask.repeatWhenDue(
-        system, "ringo-reconcile", Duration.ofNanos(BATCH_NANOS), scheduler.wakeUp, scheduler::run);
+    scheduler.wakeUps.addAfter(ITEM, Duration.ofNanos(BATCH_NANOS));
+    local.jobs().start("rebuild", scheduler.wakeUps, scheduler);
     return scheduler;
   }
 
@@ -189,14 +189,14 @@ public final class ReconcileScheduler {
   private void onChange(ChunkId chunk) {
     changedChunks.add(chunk);
     if (window.contains(chunk)) {
-      wakeUp.release();
+      wakeUps.add(ITEM);
     }
   }
 
   private void onMemoryGrowth() {
     if (mayExceedIndexBudget()) {
       hasMemoryGrown.set(true);
-      wakeUp.release();
+      wakeUps.add(ITEM);
     }
   }
 
@@ -220,8 +220,18 @@ public final class ReconcileScheduler {
     return System.nanoTime() - originNanos;
   }
 
-  /** Does what is due, and returns the time until more is. */
-  private Duration run() {
+  @Override
+  public boolean isPaced() {
+    return false;
+  }
+
+  @Override
+  public long backlog(long queued) {
+    return stats.queued();
+  }
+
+  @Override
+  public Step step(String item) {
     ClusterState state =
         new ClusterState(
             view.membership(),
@@ -250,7 +260,8 @@ public final class ReconcileScheduler {
     reportDue();
 
     stats = new ReconcileStats(examined + expiry.examined(), woken, queue.size());
-    return Duration.ofNanos(Math.min(Math.min(nextBatch, nextPass), queue.nextDue()) - now());
+    long next = Math.min(Math.min(nextBatch, nextPass), queue.nextDue());
+    return Step.after(Duration.ofNanos(next - now()));
   }
 
   /** Omits a node that has left the ring, because it may be waiting for its replicas to move. */
@@ -316,16 +327,24 @@ public final class ReconcileScheduler {
   }
 
   private void handleEvents() {
-    BackgroundTask.drain(
+    drain(
         local.suspect(),
         chunk -> {
           suspects.put(chunk, Optional.empty());
           changedChunks.add(chunk);
         });
-    BackgroundTask.drain(
+    drain(
         changedDomains,
         domain -> Optional.ofNullable(watched.remove(domain)).ifPresent(changedChunks::addAll));
-    BackgroundTask.drain(changedChunks, this::examineChanged);
+    drain(changedChunks, this::examineChanged);
+  }
+
+  /** Removes and handles the events in a concurrent set, to which other threads may be adding. */
+  private static <T> void drain(Set<T> events, Consumer<T> handler) {
+    // Iterating over an empty hash set costs as much as its largest size.
+    if (!events.isEmpty()) {
+      List.copyOf(events).stream().filter(events::remove).forEach(handler);
+    }
   }
 
   private void examineChanged(ChunkId chunk) {
@@ -429,7 +448,7 @@ public final class ReconcileScheduler {
             chunk, Optional.empty(), Optional.of(new FirstReport(now(), report.promised())));
         owners.accept(report);
       } else {
-        wakeUp.release();
+        wakeUps.add(ITEM);
       }
     }
   }

@@ -6,13 +6,14 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.job.JobQueue;
 import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.ring.ChunkId;
@@ -34,8 +35,6 @@ import java.util.stream.Stream;
  * directory may come from a snapshot that is too recent for the metadata log to detect. Then it
  * lacks entries that it has acknowledged, and the {@link ReconcileScheduler} wakes the owners of
  * those chunks.
- *
- * <p>Runs on its own thread, which blocks until the other nodes have replied.
  */
 public final class StartCheck {
 
@@ -43,6 +42,7 @@ public final class StartCheck {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private static final String NAME = "ringo-start-check";
+  private static final String ITEM = "open replicas";
   private static final int PAGE_SIZE = 500;
 
   record LogEnd(ChunkId chunk, LogPosition position) {}
@@ -82,7 +82,10 @@ public final class StartCheck {
     StartCheck check = new StartCheck(view, rpc, catalog, local);
     PermanentActor.start(
         system, Behaviors.<Compare>receiveMessage(check::reply), NAME, Jobs.DISPATCHER);
-    BackgroundTask.repeat(system, NAME, INTERVAL, check::check);
+    JobQueue<String> queue = new JobQueue<>();
+    queue.addAfter(ITEM, INTERVAL);
+    view.onChange(() -> queue.addAfter(ITEM, INTERVAL));
+    local.jobs().start("start-check", queue, item -> check.check());
   }
 
   /** Does not reply before the inventory is complete, which would hide differences. */
@@ -116,11 +119,11 @@ public final class StartCheck {
             .thenApply(reply -> reply.orElse(false));
   }
 
-  /** Asks the nodes that have not answered yet. */
-  private void check() {
+  /** Asks the nodes that have not answered yet. Health already waits for the reachable ones. */
+  private Step check() {
     Membership membership = view.membership();
     if (!membership.stores().containsKey(self) || !areAllLoaded().toCompletableFuture().join()) {
-      return;
+      return Step.after(INTERVAL);
     }
     if (!isLoaded) {
       local.after(Optional.empty()).stream().filter(it -> !it.isClosed()).forEach(this::addPeersOf);
@@ -130,9 +133,11 @@ public final class StartCheck {
         .entrySet()
         .removeIf(
             it -> membership.reaches(it.getKey()) && compare(it.getKey().node(), it.getValue()));
-    if (pending.keySet().stream().noneMatch(membership::reaches)) {
-      local.peerLogs().markCompared();
+    if (pending.keySet().stream().anyMatch(membership::reaches)) {
+      return Step.after(INTERVAL);
     }
+    local.peerLogs().markCompared();
+    return Step.DONE;
   }
 
   private void addPeersOf(PublishedReplica replica) {

@@ -114,14 +114,13 @@ final class BackgroundWorkTest {
         replica ->
             new PartExpiry(member.view(), member.catalog(), node.local(), node.objects(), replica);
     ReconcileScheduler.start(
-        member.system(),
         member.transport(),
         member.view(),
         member.catalog(),
         node.local(),
         onMustClose ->
             Expiry.start(
-                member.system(),
+                member.log(),
                 member.view(),
                 member.rpc(),
                 member.clock(),

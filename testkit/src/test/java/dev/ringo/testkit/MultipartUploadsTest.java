@@ -324,7 +324,7 @@ final class MultipartUploadsTest {
               services.member().catalog(),
               services.objects(),
               age)
-          .clean(new TrustedTime(later.plus(age), Duration.ZERO, Instant.EPOCH));
+          .clean(bucket.name(), new TrustedTime(later.plus(age), Duration.ZERO, Instant.EPOCH));
     }
     assertThat(openKeys()).containsExactly("active");
   }

@@ -4,6 +4,9 @@ import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.DomainImage;
@@ -11,7 +14,6 @@ import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainsImage;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
@@ -22,63 +24,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node's file {@code catalog} up to date, for programs that read its replicas without the
- * metadata log; see {@code docs/reference/disk-format.md}. Runs on its own thread.
+ * metadata log; see {@code docs/reference/disk-format.md}.
  */
-public final class CatalogExport {
-  private static final Logger LOG = LoggerFactory.getLogger(CatalogExport.class);
+public final class CatalogExport implements Job<Path> {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+  /** One write serves all changes within this time. */
+  private static final Duration DELAY = Duration.ofMillis(100);
 
   private record Content(
       Map<String, Integer> deletions, List<String> buckets, Map<String, Expired> expired) {}
 
   private record Expired(long first, Set<Long> retained) {}
 
-  private final Path file;
-
   /** The file of an earlier process stays until there is something to export. */
   private Content written = contentOf(DomainsImage.EMPTY);
-
-  private DomainsImage examined = DomainsImage.EMPTY;
 
   /** The image after the last change to an exported field. */
   private volatile DomainsImage latest = DomainsImage.EMPTY;
 
-  private CatalogExport(Path file) {
-    this.file = file;
-  }
+  private CatalogExport() {}
 
   /** Starts the export of a node that stores replicas, if it has a disk. */
   public static void start(ActorSystem<?> system, MetadataLog log, LocalReplicaInventory local) {
     if (!local.areInMemory()) {
-      CatalogExport export = new CatalogExport(FileJournal.directory(system).resolve("catalog"));
-
-      Semaphore changes = new Semaphore(1);
+      CatalogExport export = new CatalogExport();
+      Path file = FileJournal.directory(system).resolve("catalog");
+      JobQueue<Path> queue = new JobQueue<>();
       log.subscribe(
           delta -> {
             if (isAffectedBy(delta)) {
               export.latest = delta.after().domains();
-              changes.release();
+              queue.addAfter(file, DELAY);
             }
           });
-      BackgroundTask.repeat(
-          system,
-          "ringo-catalog-export",
-          RETRY_INTERVAL,
-          changes,
-          () -> {
-            export.update(export.latest);
-            LockSupport.parkNanos(MIN_INTERVAL.toNanos());
-          });
+      local.jobs().start("catalog-export", queue, export);
     }
   }
 
@@ -99,17 +82,14 @@ public final class CatalogExport {
     return List.of(image.isDeleted(name), policy.marksBucket(), policy.expired());
   }
 
-  private void update(DomainsImage image) {
-    Content content = image.equals(examined) ? written : contentOf(image);
-    try {
-      if (!content.equals(written)) {
-        CheckedFile.replace(file, JSON.writeValueAsString(content));
-      }
+  @Override
+  public Step step(Path file) throws IOException {
+    Content content = contentOf(latest);
+    if (!content.equals(written)) {
+      CheckedFile.replace(file, JSON.writeValueAsString(content));
       written = content;
-      examined = image;
-    } catch (IOException e) {
-      LOG.warn("{} cannot be written, and is out of date: {}", file, e.toString());
     }
+    return Step.DONE;
   }
 
   private static Content contentOf(DomainsImage image) {

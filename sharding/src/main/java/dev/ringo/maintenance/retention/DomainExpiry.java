@@ -49,7 +49,7 @@ final class DomainExpiry {
   /** The effects of an examination. */
   interface Effects {
 
-    /** Has the domain examined again after a delay, or earlier. */
+    /** Has the domain examined again after a delay of at least a second, or earlier. */
     void examineAfter(Duration delay);
 
     /** Has the domain examined again when the cluster's clock has reached a time, or earlier. */

@@ -1,16 +1,17 @@
 package dev.ringo.maintenance.retention;
 
-import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
+import dev.ringo.maintenance.RequestingJob;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.clock.TrustedTime;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.retention.RetentionPolicy;
@@ -21,12 +22,9 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Expires the oldest chunks of domains, one by one, according to their {@link RetentionPolicy}.
@@ -37,18 +35,30 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Also drops the replicas of deleted domains and tables. A domain is examined when its replicas
- * or its catalog entry change, and when one of its timers is due. Runs on its own thread.
+ * or its catalog entry change, and when one of its timers is due.
  */
-public final class Expiry {
+public final class Expiry implements RequestingJob<Expiry.Task> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
+  /** The minimum delay of an examination, so that it serves a batch of events. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(10);
 
-  /** Maximum number of domains that are examined per interval. */
-  private static final int MAX_DOMAINS = 1000;
+  /** An item of the job. */
+  sealed interface Task {}
 
-  private final ActorSystem<?> system;
+  private record Examine(DomainName domain) implements Task {
+    @Override
+    public String toString() {
+      return "domain " + domain;
+    }
+  }
+
+  private enum Search implements Task {
+    /** Finds the domains whose time on the cluster's clock has come. */
+    DUE_DOMAINS,
+    /** Finds the replicas of deleted domains. */
+    DELETED_DOMAINS
+  }
+
   private final ClusterView view;
   private final NodeRpc rpc;
   private final Dependents.Search search;
@@ -56,25 +66,17 @@ public final class Expiry {
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
   private final Consumer<ChunkId> onMustClose;
-  private final long originNanos = System.nanoTime();
-  private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
-  private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
+  private final JobQueue<Task> queue = new JobQueue<>();
 
   /** The domains with replicas here that have a retention policy, or were deleted. */
   private final Map<DomainName, DomainExpiry> domains = new ConcurrentHashMap<>();
-
-  /** Timers in elapsed nanoseconds. */
-  private final DueQueue<DomainName> byDelay = new DueQueue<>();
 
   /** Timers in epoch seconds of the cluster's clock, which may jump or be unknown. */
   private final DueQueue<DomainName> byClock = new DueQueue<>();
 
   private final AtomicLong examined = new AtomicLong();
 
-  private long countsVersion;
-
   private Expiry(
-      ActorSystem<?> system,
       ClusterView view,
       NodeRpc rpc,
       ClusterClock clock,
@@ -82,7 +84,6 @@ public final class Expiry {
       LocalReplicaInventory local,
       Dependents.Search search,
       Consumer<ChunkId> onMustClose) {
-    this.system = system;
     this.view = view;
     this.rpc = rpc;
     this.search = search;
@@ -98,7 +99,7 @@ public final class Expiry {
    * @param onMustClose is told when {@link #mustClose} becomes true for a chunk; must not block
    */
   public static Expiry start(
-      ActorSystem<?> system,
+      MetadataLog log,
       ClusterView view,
       NodeRpc rpc,
       ClusterClock clock,
@@ -106,10 +107,18 @@ public final class Expiry {
       LocalReplicaInventory local,
       Dependents.Search search,
       Consumer<ChunkId> onMustClose) {
-    Expiry expiry = new Expiry(system, view, rpc, clock, catalog, local, search, onMustClose);
-    expiry.catalog.subscribe(expiry.changedDomains::add);
-    expiry.local.subscribe(expiry.changedChunks::add);
-    BackgroundTask.repeat(system, "ringo-expiry", INTERVAL, expiry::run);
+    Expiry expiry = new Expiry(view, rpc, clock, catalog, local, search, onMustClose);
+    catalog.subscribe(expiry::schedule);
+    local.subscribe(chunk -> expiry.domainOf(chunk).ifPresent(expiry::schedule));
+    log.subscribe(
+        delta -> {
+          // A snapshot raises no event for a domain that was created and deleted since the last
+          // image.
+          if (delta.records().isEmpty()) {
+            expiry.queue.add(Search.DELETED_DOMAINS);
+          }
+        });
+    local.jobs().start("expiry", expiry.queue, expiry);
     return expiry;
   }
 
@@ -124,28 +133,23 @@ public final class Expiry {
     return examined.get();
   }
 
-  private long now() {
-    return System.nanoTime() - originNanos;
-  }
-
-  private void run() {
-    BackgroundTask.drain(changedChunks, chunk -> domainOf(chunk).ifPresent(this::schedule));
-    BackgroundTask.drain(changedDomains, this::schedule);
-    if (countsVersion != catalog.countsVersion()) {
-      countsVersion = catalog.countsVersion();
-      // A snapshot raises no event for a domain that was both created and deleted since the last
-      // image.
+  @Override
+  public Step step(Task task) {
+    if (task instanceof Examine examine) {
+      examine(examine.domain());
+    } else if (task == Search.DELETED_DOMAINS) {
       local.after(Optional.empty()).stream()
           .map(replica -> replica.info().domain())
           .filter(catalog::isDeleted)
           .forEach(this::schedule);
+    } else if (byClock.nextDue() != Long.MAX_VALUE) {
+      clock.trusted().map(TrustedTime::clock).stream()
+          .flatMap(time -> byClock.poll(time.getEpochSecond(), Integer.MAX_VALUE).stream())
+          .forEach(domain -> queue.add(new Examine(domain)));
+      // The clock may jump without an event.
+      return Step.after(INTERVAL);
     }
-    clock
-        .trusted()
-        .map(TrustedTime::clock)
-        .ifPresent(
-            time -> byClock.poll(time.getEpochSecond(), MAX_DOMAINS).forEach(this::schedule));
-    byDelay.poll(now(), MAX_DOMAINS).forEach(this::examine);
+    return Step.DONE;
   }
 
   private Optional<DomainName> domainOf(ChunkId chunk) {
@@ -157,7 +161,7 @@ public final class Expiry {
 
   private void schedule(DomainName domain) {
     if (!catalog.policy(domain).equals(RetentionPolicy.NONE) || catalog.isDeleted(domain)) {
-      byDelay.schedule(domain, now());
+      queue.addAfter(new Examine(domain), INTERVAL);
     }
   }
 
@@ -168,21 +172,14 @@ public final class Expiry {
       domains.remove(domain);
       return;
     }
-    try {
-      examined.addAndGet(
-          domains
-              .computeIfAbsent(
-                  domain,
-                  name ->
-                      new DomainExpiry(
-                          view, rpc, clock, catalog, local, search, name, new Effects(name)))
-              .examine(replicas));
-    } catch (RuntimeException e) {
-      if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-        LOG.warn("Applying the retention policy of {} failed and will be retried", domain, e);
-      }
-      byDelay.schedule(domain, now() + FAILURE_BACKOFF.toNanos());
-    }
+    examined.addAndGet(
+        domains
+            .computeIfAbsent(
+                domain,
+                name ->
+                    new DomainExpiry(
+                        view, rpc, clock, catalog, local, search, name, new Effects(name)))
+            .examine(replicas));
   }
 
   private final class Effects implements DomainExpiry.Effects {
@@ -195,12 +192,13 @@ public final class Expiry {
 
     @Override
     public void examineAfter(Duration delay) {
-      byDelay.schedule(domain, now() + delay.toNanos());
+      queue.addAfter(new Examine(domain), delay.compareTo(INTERVAL) < 0 ? INTERVAL : delay);
     }
 
     @Override
     public void examineAt(Instant time) {
       byClock.schedule(domain, time.getEpochSecond());
+      queue.addAfter(Search.DUE_DOMAINS, INTERVAL);
     }
 
     @Override
