@@ -102,7 +102,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
       startBlobs(transport, rpc, catalog, store.node());
     }
     limit = limit(store, maxBytes);
-    keyIndex.start(system, catalog, erased, published, store, limit);
+    keyIndex.start(system, catalog, erased, published, store, limit, jobs);
     HostMetadata metadata =
         HostMetadata.of(
             log::image,
@@ -111,7 +111,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
             Cluster.get(system).selfMember().uniqueAddress().longUid());
     return new NodeResources(
         system, transport, log, rpc, catalog, erased, health, store, published, limit, blobs,
-        active, metadata);
+        active, metadata, jobs);
   }
 
   public ErasedKeys erased() {
@@ -138,7 +138,8 @@ public final class LocalReplicaInventory implements PublishedReplicas {
                 LocalReplicaInventory::blobNamesIn,
                 chunk -> hasReplica(log.image(), chunk, node),
                 chunk -> slotOf(log.image(), chunk, node),
-                throttle));
+                throttle,
+                jobs));
   }
 
   /** A replica that is still loading is known only by the chunk's state. */

@@ -48,7 +48,8 @@ public record NodeResources(
     StorageLimit limit,
     Optional<LocalBlobs> blobs,
     Set<ChunkId> active,
-    HostMetadata metadata) {
+    HostMetadata metadata,
+    Jobs jobs) {
 
   /** Deletes the leftovers of a replica whose events are deleted. */
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {

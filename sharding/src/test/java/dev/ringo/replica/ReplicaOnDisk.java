@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.Replica.ClaimReply;
@@ -112,7 +113,8 @@ public abstract class ReplicaOnDisk {
                     limit,
                     values,
                     active,
-                    metadata),
+                    metadata,
+                    new Jobs(node.member().system())),
                 Set.of(),
                 doubted));
   }

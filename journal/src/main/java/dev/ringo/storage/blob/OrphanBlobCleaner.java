@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,8 @@ public final class OrphanBlobCleaner {
   /** Maximum number of directories without unchecked blobs that one cleanup lists. */
   public static final int MAX_IDLE_DIRECTORIES_PER_RUN = 128;
 
-  private static final Duration INTERVAL = Duration.ofMinutes(10);
+  /** The time between two calls of {@link #findDue}. */
+  public static final Duration INTERVAL = Duration.ofMinutes(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(OrphanBlobCleaner.class);
 
@@ -39,7 +41,6 @@ public final class OrphanBlobCleaner {
   }
 
   private final Names names;
-  private final Duration interval;
 
   /** When each chunk's files were last compared with its entries. Files that were old then stay. */
   private final Map<Path, Instant> lastCompared = new HashMap<>();
@@ -48,52 +49,40 @@ public final class OrphanBlobCleaner {
   private Path last = Path.of("");
 
   public OrphanBlobCleaner(Names names) {
-    this(names, INTERVAL);
-  }
-
-  public OrphanBlobCleaner(Names names, Duration interval) {
     this.names = names;
-    this.interval = interval;
-  }
-
-  public Duration interval() {
-    return interval;
   }
 
   public int trackedDirectoryCount() {
     return lastCompared.size();
   }
 
-  public synchronized void clean(BlobFiles files, Instant now) {
-    try {
-      deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
-      files.forgetDeletedSpools();
-      int read = 0;
-      List<Path> directories = files.chunkDirectories();
-      lastCompared.keySet().retainAll(Set.copyOf(directories));
-      Set<Path> unchecked =
-          Set.copyOf(files.unchecked().chunks().stream().map(files::directoryOf).toList());
-      int listed = 0;
-      for (Path directory : fromLast(directories)) {
-        if (read == MAX_REPLICAS_PER_RUN) {
-          break;
-        }
-        boolean isRequested = files.takeCleanupRequest(directory);
-        if (isRequested) {
-          lastCompared.remove(directory);
-        }
-        boolean hasTurn = listed++ < MAX_IDLE_DIRECTORIES_PER_RUN;
-        if (hasTurn) {
-          last = directory;
-        }
-        if ((hasTurn || isRequested || unchecked.contains(directory)) && isDue(directory, now)) {
-          read++;
-          cleanOrLog(files, directory, now);
-        }
+  /** Deletes the old received blobs, and returns the next directories to {@link #clean}. */
+  public List<Path> findDue(BlobFiles files, Instant now) throws IOException {
+    deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
+    files.forgetDeletedSpools();
+    List<Path> due = new ArrayList<>();
+    List<Path> directories = files.chunkDirectories();
+    lastCompared.keySet().retainAll(Set.copyOf(directories));
+    Set<Path> unchecked =
+        Set.copyOf(files.unchecked().chunks().stream().map(files::directoryOf).toList());
+    int listed = 0;
+    for (Path directory : fromLast(directories)) {
+      if (due.size() == MAX_REPLICAS_PER_RUN) {
+        break;
       }
-    } catch (IOException e) {
-      LOG.warn("could not delete unreferenced large values: {}", e.toString());
+      boolean isRequested = files.takeCleanupRequest(directory);
+      if (isRequested) {
+        lastCompared.remove(directory);
+      }
+      boolean hasTurn = listed++ < MAX_IDLE_DIRECTORIES_PER_RUN;
+      if (hasTurn) {
+        last = directory;
+      }
+      if ((hasTurn || isRequested || unchecked.contains(directory)) && isDue(directory, now)) {
+        due.add(directory);
+      }
     }
+    return due;
   }
 
   private List<Path> fromLast(List<Path> directories) {
@@ -113,15 +102,11 @@ public final class OrphanBlobCleaner {
     return false;
   }
 
-  private void cleanOrLog(BlobFiles files, Path directory, Instant now) {
-    try {
-      clean(files, directory, now);
-    } catch (IOException | RuntimeException e) {
-      LOG.warn("could not delete unreferenced large values in {}: {}", directory, e.toString());
+  /** Deletes the orphans in a chunk's directory, unless a quarantined replica may need them. */
+  public void clean(BlobFiles files, Path directory, Instant now) throws IOException {
+    if (Files.notExists(directory) || BlobFiles.hasQuarantinedReplica(directory)) {
+      return;
     }
-  }
-
-  private void clean(BlobFiles files, Path directory, Instant now) throws IOException {
     // List the files first: an entry that arrives later will have touched its file.
     List<Path> blobs = BlobFiles.blobsIn(directory);
     Set<String> needed = names.in(directory);

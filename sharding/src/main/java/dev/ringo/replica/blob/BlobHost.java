@@ -22,13 +22,11 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
-import dev.ringo.storage.blob.OrphanBlobCleaner;
 import dev.ringo.throttle.ReplicationThrottle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -66,9 +64,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
           Check,
           CheckFinished,
           Repaired,
-          Compared,
-          Tick,
-          CleanupFinished {}
+          Compared {}
 
   /**
    * Asks for some bytes of a blob, a block at most.
@@ -198,14 +194,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   record PullFinished(ChunkId chunk, String name, Outcome outcome) implements Command {}
 
-  private enum Tick implements Command {
-    INSTANCE
-  }
-
-  private enum CleanupFinished implements Command {
-    INSTANCE
-  }
-
   private static final Logger LOG = LoggerFactory.getLogger(BlobHost.class);
   public static final DispatcherSelector DISK =
       DispatcherSelector.fromConfig("ringo.value.dispatcher");
@@ -229,7 +217,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final BlobFiles files;
   private final BlobNodes nodes;
   private final Predicate<ChunkId> hasReplica;
-  private final OrphanBlobCleaner cleaner;
 
   private final ActorRef<Check> checker;
   private final PullQueue pulls;
@@ -250,7 +237,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       BlobNodes nodes,
       Predicate<ChunkId> hasReplica,
       int pullParallelism,
-      OrphanBlobCleaner cleaner,
       ReplicationThrottle throttle) {
     super(context);
     this.transport = transport;
@@ -259,7 +245,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.nodes = nodes;
     this.hasReplica = hasReplica;
     this.pulls = new PullQueue(pullParallelism);
-    this.cleaner = cleaner;
     this.throttle = throttle;
 
     onRepaired = context.messageAdapter(Pulled.class, Repaired::new);
@@ -269,7 +254,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             BlobHost.<Check>resuming(Behaviors.receiveMessage(check -> check(files, check, host))),
             "checker",
             Jobs.DISPATCHER);
-    context.getSelf().tell(Tick.INSTANCE);
   }
 
   /**
@@ -284,21 +268,12 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       BlobNodes nodes,
       Predicate<ChunkId> hasReplica,
       int pullParallelism,
-      OrphanBlobCleaner cleaner,
       ReplicationThrottle throttle) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 new BlobHost(
-                    context,
-                    transport,
-                    self,
-                    files,
-                    nodes,
-                    hasReplica,
-                    pullParallelism,
-                    cleaner,
-                    throttle));
+                    context, transport, self, files, nodes, hasReplica, pullParallelism, throttle));
     return resuming(
         Behaviors.setup(context -> new BlockServer(context, transport, files, resuming(behavior))));
   }
@@ -317,8 +292,6 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .onMessage(CheckFinished.class, this::onCheckFinished)
         .onMessage(Repaired.class, this::onRepaired)
         .onMessage(Compared.class, this::onCompared)
-        .onMessageEquals(Tick.INSTANCE, this::onTick)
-        .onMessageEquals(CleanupFinished.INSTANCE, this::onCleanupFinished)
         .build();
   }
 
@@ -553,21 +526,5 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     Checking done = checking.remove(new PullQueue.Key(check.chunk(), check.value().name()));
     Checked reply = new Checked(check.chunk(), check.value().name(), state);
     done.requesters().forEach(requester -> requester.tell(reply));
-  }
-
-  /** Starts an orphan cleanup. The next one is scheduled when it finishes. */
-  private Behavior<Command> onTick() {
-    getContext()
-        .pipeToSelf(
-            CompletableFuture.runAsync(
-                () -> cleaner.clean(files, Instant.now()),
-                getContext().getSystem().dispatchers().lookup(Jobs.DISPATCHER)),
-            (done, failure) -> CleanupFinished.INSTANCE);
-    return this;
-  }
-
-  private Behavior<Command> onCleanupFinished() {
-    getContext().scheduleOnce(cleaner.interval(), getContext().getSelf(), Tick.INSTANCE);
-    return this;
   }
 }

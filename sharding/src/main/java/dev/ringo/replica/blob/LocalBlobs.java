@@ -7,6 +7,9 @@ import com.typesafe.config.Config;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataTransport;
@@ -16,6 +19,7 @@ import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,7 +58,8 @@ public record LocalBlobs(
       OrphanBlobCleaner.Names names,
       Predicate<ChunkId> hasReplica,
       Function<ChunkId, Optional<Slot>> slots,
-      ReplicationThrottle throttle) {
+      ReplicationThrottle throttle,
+      Jobs jobs) {
     Config ringo = system.settings().config().getConfig("ringo");
     BlobFiles files =
         new BlobFiles(
@@ -71,16 +76,27 @@ public record LocalBlobs(
     ActorRef<BlobHost.Command> host =
         system.systemActorOf(
             BlobHost.create(
-                transport,
-                self,
-                files,
-                nodes,
-                hasReplica,
-                MAX_CONCURRENT_FETCHES,
-                new OrphanBlobCleaner(names),
-                throttle),
+                transport, self, files, nodes, hasReplica, MAX_CONCURRENT_FETCHES, throttle),
             BlobHost.NAME,
             Props.empty());
+    startCleanup(files, new OrphanBlobCleaner(names), jobs);
     return new LocalBlobs(files, host, throttle);
+  }
+
+  /** The items are directories. That of the received blobs also queues those of the chunks. */
+  private static void startCleanup(BlobFiles files, OrphanBlobCleaner cleaner, Jobs jobs) {
+    JobQueue<Path> queue = new JobQueue<>();
+    queue.add(files.incoming());
+    jobs.start(
+        "orphan-cleanup",
+        queue,
+        directory -> {
+          if (directory.equals(files.incoming())) {
+            cleaner.findDue(files, Instant.now()).forEach(queue::add);
+            return Step.after(OrphanBlobCleaner.INTERVAL);
+          }
+          cleaner.clean(files, directory, Instant.now());
+          return Step.DONE;
+        });
   }
 }

@@ -1,16 +1,18 @@
 package dev.ringo.replica.host;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
+import dev.ringo.job.Step;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.NodeRpc;
+import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.HostMetadata;
-import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.table.TableFileCheck;
 import dev.ringo.replication.Batch;
@@ -19,7 +21,6 @@ import dev.ringo.replication.Coding;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.blob.BlobFiles;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,34 +28,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
  * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
- * replica, so a later check passes. Checks run one at a time, on a thread that pauses between pages
- * for as long as it has worked. Thread-safe.
+ * replica, so a later check passes. Thread-safe.
  */
-final class DropCheck {
+final class DropCheck implements Job<ChunkId> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DropCheck.class);
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(5);
-  private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(1);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   /** Further requests are ignored. Owners repeat them when the node reports its replicas. */
   private static final int MAX_PENDING = 1024;
 
-  private final ActorSystem<?> system;
+  private record Request(Remaining remaining, BooleanSupplier isAllowed) {}
+
   private final MetadataLog log;
   private final NodeRpc rpc;
   private final boolean isOnDisk;
@@ -65,30 +57,24 @@ final class DropCheck {
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
   private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
 
-  private final Executor executor =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          new DefaultThreadFactory("ringo-drop-check", true));
+  /** The latest requests, until their checks pass or their replicas are no longer to be dropped. */
+  private final Map<ChunkId, Request> requests = new ConcurrentHashMap<>();
 
-  DropCheck(
-      ActorSystem<?> system,
-      MetadataLog log,
-      NodeRpc rpc,
-      NodeReplicas published,
-      HostMetadata metadata,
-      Optional<LocalBlobs> blobs,
-      boolean isOnDisk) {
-    this.system = system;
-    this.log = log;
-    this.rpc = rpc;
-    this.published = published;
-    this.metadata = metadata;
-    this.blobs = blobs;
-    this.isOnDisk = isOnDisk;
+  private final JobQueue<ChunkId> queue = new JobQueue<>();
+
+  private DropCheck(NodeResources node) {
+    this.log = node.log();
+    this.rpc = node.rpc();
+    this.published = node.published();
+    this.metadata = node.metadata();
+    this.blobs = node.blobs();
+    this.isOnDisk = node.store().onDisk();
+  }
+
+  static DropCheck start(NodeResources node) {
+    DropCheck check = new DropCheck(node);
+    node.jobs().start("drop-check", check.queue, check);
+    return check;
   }
 
   /** Whether a drop needs a check. */
@@ -131,30 +117,40 @@ final class DropCheck {
     return replica.stored().damage().has(index);
   }
 
-  /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
-  void start(ChunkId chunk, Remaining remaining, Runnable onIntact) {
-    if ((pending.size() < MAX_PENDING || pending.containsKey(chunk))
-        && pending.put(chunk, onIntact) == null) {
-      executor.execute(() -> run(chunk, remaining));
+  /** Queues a check. Calls {@code onIntact}, on any thread, if its first attempt passes. */
+  void request(ChunkId chunk, Remaining remaining, BooleanSupplier isAllowed, Runnable onIntact) {
+    if (pending.size() < MAX_PENDING || pending.containsKey(chunk)) {
+      requests.put(chunk, new Request(remaining, isAllowed));
+      pending.put(chunk, onIntact);
+      queue.add(chunk);
     }
   }
 
-  private void run(ChunkId chunk, Remaining remaining) {
+  /**
+   * A retry only finds out whether the replica is still needed. It drops nothing, because its list
+   * of remaining replicas may be outdated. The owner repeats its request.
+   */
+  @Override
+  public Step step(ChunkId chunk) {
+    boolean isRetry = !pending.containsKey(chunk);
+    Request request = requests.get(chunk);
+    PublishedReplica replica = published.get(chunk);
     try {
-      PublishedReplica replica = published.get(chunk);
-      if (replica == null || system.whenTerminated().isCompleted()) {
-        return;
-      } else if (isReplacedWithoutHoles(replica, remaining)
-          || isIntactElsewhere(replica, remaining)) {
-        pending.get(chunk).run();
-      } else {
-        LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
-        LockSupport.parkNanos(FAILURE_BACKOFF.toNanos());
+      if (request != null && replica != null && request.isAllowed().getAsBoolean()) {
+        if (!isReplacedWithoutHoles(replica, request.remaining())
+            && !isIntactElsewhere(replica, request.remaining())) {
+          return Step.blocked("the other replicas cannot provide all of its values");
+        } else if (!isRetry) {
+          requests.remove(chunk);
+          pending.get(chunk).run();
+        }
       }
-    } catch (RuntimeException e) {
-      LOG.warn("Could not check the other replicas of {}: {}", chunk, e.toString());
+      requests.remove(chunk, request);
+      return Step.DONE;
     } finally {
-      pending.remove(chunk);
+      if (!isRetry) {
+        pending.remove(chunk);
+      }
     }
   }
 
@@ -171,7 +167,7 @@ final class DropCheck {
     }
     long last = remaining.log().commonWith(replica.log());
     for (long next = 1; next <= last; ) {
-      long start = System.nanoTime();
+      queue.onProgress();
       List<Batch> batches = fetch(chunk, remaining.holders(), next, last);
       if (batches.isEmpty() && !isDamagedHere(replica, next++)) {
         return false;
@@ -184,7 +180,6 @@ final class DropCheck {
         }
         next = batch.last() + 1;
       }
-      LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE.toNanos()));
     }
     return true;
   }

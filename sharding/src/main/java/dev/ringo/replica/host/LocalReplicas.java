@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -89,15 +90,7 @@ final class LocalReplicas {
     this.suspect = suspect;
     onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
-    dropCheck =
-        new DropCheck(
-            node.system(),
-            node.log(),
-            node.rpc(),
-            node.published(),
-            node.metadata(),
-            node.blobs(),
-            node.store().onDisk());
+    dropCheck = DropCheck.start(node);
     health = node.health();
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
@@ -426,11 +419,13 @@ final class LocalReplicas {
     if (replica == null || !replica.replica().equals(command.replica())) {
       return;
     }
-    if (command.remaining().isPresent()
-        && node.metadata()
-            .find(command.chunk())
-            .filter(it -> it.allowsDrop(command.replica(), command.epoch()))
-            .isEmpty()) {
+    BooleanSupplier isAllowed =
+        () ->
+            node.metadata()
+                .find(command.chunk())
+                .filter(it -> it.allowsDrop(command.replica(), command.epoch()))
+                .isPresent();
+    if (command.remaining().isPresent() && !isAllowed.getAsBoolean()) {
       parkedDrops.park(command.chunk(), command);
       return;
     }
@@ -444,7 +439,8 @@ final class LocalReplicas {
         };
     if (command.remaining().isPresent() && dropCheck.isNeeded(replica)) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
+      dropCheck.request(
+          command.chunk(), command.remaining().get(), isAllowed, () -> host.tell(new Step(drop)));
     } else {
       drop.run();
     }

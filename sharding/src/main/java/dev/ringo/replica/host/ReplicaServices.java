@@ -79,7 +79,7 @@ public final class ReplicaServices {
           system,
           chunk -> host.tell(new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE)));
     }
-    ProfileReporter.start(system, announcements, node.limit(), isOnDisk);
+    ProfileReporter.start(system, announcements, node.limit(), isOnDisk, node.jobs());
     return host;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.replica.index;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.job.Step;
 import dev.ringo.replica.store.ReplicaListener;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -9,6 +10,7 @@ import dev.ringo.storage.lsm.IndexStorage;
 import dev.ringo.storage.lsm.LsmIndex;
 import dev.ringo.storage.lsm.Posting;
 import dev.ringo.storage.lsm.Source;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -19,7 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Schedules all changes to a node's key index as short steps, between which a purge can run. It has
  * no thread and no clock: times are milliseconds since it was created. {@link #onChange}, {@link
- * #open} and {@link #stats} are thread-safe; the other methods are for one thread, and block.
+ * #open}, {@link #backlog} and {@link #stats} are thread-safe; the other methods are for one
+ * thread, and block.
  */
 public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
   private static final int MAX_BUFFER_BYTES = 8 * 1024 * 1024;
@@ -80,9 +83,14 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
 
   /**
    * @param wake called on any thread when {@link #step} has new work
+   * @param onUnresolved called when {@link #retry} has new work
    */
   public KeyIndexWriter(
-      IndexedNode node, IndexStorage storage, Duration scrubPeriod, Runnable wake) {
+      IndexedNode node,
+      IndexStorage storage,
+      Duration scrubPeriod,
+      Runnable wake,
+      Runnable onUnresolved) {
     this.node = node;
     this.storage = storage;
     this.scrubPeriod = scrubPeriod.toMillis();
@@ -90,7 +98,8 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
     this.wake = wake;
     index = new LsmIndex(storage, LsmIndex.Sizes.DEFAULT, this);
     coverage = new IndexCoverage(node, index::source);
-    indexer = new ReplicaIndexer(node, index, coverage, () -> isCleaningUrgent = true);
+    indexer =
+        new ReplicaIndexer(node, index, coverage, () -> isCleaningUrgent = true, onUnresolved);
   }
 
   @Override
@@ -144,7 +153,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
   long step(long now) {
     load();
     index.checkSuspects();
-    indexer.examineChanges(now);
+    indexer.examineChanges();
     if (now >= nextTick) {
       nextTick = now + TICK;
       tick(now);
@@ -159,18 +168,26 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
     return isBusy ? 0 : Math.max(0, due - now);
   }
 
-  /** Returns the pause after a step: as long as it took, unless indexing is falling behind. */
-  long pauseAfter(long start, long end) {
-    long backlog = coverage.pendingCount();
-    lowestBacklog = start < START_GRACE ? backlog : Math.min(lowestBacklog, backlog);
-    return backlog > lowestBacklog + MAX_BACKLOG_GROWTH ? 0 : Math.min(end - start, TICK);
+  /** See {@link ReplicaIndexer#retry}. Call {@link #step} afterwards. */
+  Step retry(long now) throws IOException {
+    load();
+    return now < firstRetry ? Step.after(Duration.ofMillis(firstRetry - now)) : indexer.retry();
+  }
+
+  /** Returns the number of closed replicas that are not indexed. */
+  long backlog() {
+    return coverage.pendingCount();
+  }
+
+  /** Whether to pause after a step, which is so unless indexing is falling behind. */
+  boolean mayPause(long now) {
+    long backlog = backlog();
+    lowestBacklog = now < START_GRACE ? backlog : Math.min(lowestBacklog, backlog);
+    return backlog <= lowestBacklog + MAX_BACKLOG_GROWTH;
   }
 
   private void tick(long now) {
     cleaningBudget = Math.min(MAX_CLEANING_BURST, cleaningBudget + CLEANED_BYTES_PER_TICK);
-    if (now >= firstRetry) {
-      indexer.retry(now);
-    }
     commit();
     if (now >= nextScrub) {
       int segments = index.scrub(scrubTurn++);
@@ -196,7 +213,7 @@ public final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener 
       return false;
     }
     if (index.bufferedBytes() < MAX_BUFFER_BYTES) {
-      needsFlush |= indexer.step(now);
+      needsFlush |= indexer.step();
     }
     // With a backlog, larger runs save merges.
     long interval = indexer.hasWork() ? TICK : FLUSH_INTERVAL;

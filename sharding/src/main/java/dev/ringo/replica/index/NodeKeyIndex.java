@@ -1,7 +1,10 @@
 package dev.ringo.replica.index;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.job.Job;
+import dev.ringo.job.JobQueue;
 import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
@@ -16,6 +19,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.lsm.DiskStorage;
 import dev.ringo.storage.lsm.IndexStorage;
 import dev.ringo.storage.lsm.MemoryStorage;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,28 +30,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs a {@link KeyIndexWriter} on its own thread. Until it is started, it covers nothing. */
-public final class NodeKeyIndex implements SealedKeyIndex {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeKeyIndex.class);
-  private static final String THREAD = "ringo-key-index";
+/** The job that runs a {@link KeyIndexWriter}. Until it is started, it covers nothing. */
+public final class NodeKeyIndex implements SealedKeyIndex, Job<NodeKeyIndex.Task> {
+  private static final String SEARCH_THREAD = "ringo-key-index-search";
   private static final int MAX_REQUESTS = 10_000;
-  private static final long MIN_BACKOFF_MILLIS = 1_000;
-  private static final long MAX_BACKOFF_MILLIS = 30_000;
   private static final long STOP_TIMEOUT_SECONDS = 10;
 
+  /** The time that a replica gets to reload, or to delete its files, before they are checked. */
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
+
+  /** The items of the job. Each has its own backoff, so that no failure delays a purge. */
+  enum Task {
+    REQUESTS,
+    UPDATE,
+    RETRY
+  }
+
   private final BlockingQueue<Runnable> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
-  private final Semaphore wakeups = new Semaphore(0);
+  private final JobQueue<Task> queue = new JobQueue<>();
+  private final long startNanos = System.nanoTime();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile Optional<KeyIndexWriter> writer = Optional.empty();
   private volatile boolean isStopping;
+  private boolean isClosed;
+  private boolean mayPause = true;
 
   /** Starts to index a node's replicas, until the actor system terminates. */
   public void start(
@@ -56,14 +67,16 @@ public final class NodeKeyIndex implements SealedKeyIndex {
       ErasedKeys erased,
       NodeReplicas replicas,
       NodeStore store,
-      StorageLimit limit) {
+      StorageLimit limit,
+      Jobs jobs) {
     replicas.subscribe(
         start(
             IndexedNode.of(system, catalog, erased, replicas, store, limit),
             store.onDisk()
                 ? new DiskStorage(FileJournal.directory(system).resolve(DiskStorage.DIRECTORY))
                 : new MemoryStorage(limit::add),
-            system.settings().config().getDuration("ringo.scrub.period")));
+            system.settings().config().getDuration("ringo.scrub.period"),
+            jobs));
     // After an unclean election, only in-sync replicas are indexed.
     ChunkStates states = catalog.states();
     Consumer<ChunkId> check =
@@ -78,59 +91,70 @@ public final class NodeKeyIndex implements SealedKeyIndex {
     system.classicSystem().registerOnTermination(this::stop);
   }
 
-  /** Starts the thread, and returns the listener that has to learn of the node's replicas. */
-  public ReplicaListener start(IndexedNode node, IndexStorage storage, Duration scrubPeriod) {
-    KeyIndexWriter started = new KeyIndexWriter(node, storage, scrubPeriod, wakeups::release);
+  /** Starts the job, and returns the listener that has to learn of the node's replicas. */
+  ReplicaListener start(IndexedNode node, IndexStorage storage, Duration scrubPeriod, Jobs jobs) {
+    KeyIndexWriter started =
+        new KeyIndexWriter(
+            node,
+            storage,
+            scrubPeriod,
+            () -> queue.add(Task.UPDATE),
+            () -> queue.addAfter(Task.RETRY, SETTLE_TIME));
     writer = Optional.of(started);
-    Jobs.daemon(THREAD, () -> run(started)).start();
+    queue.add(Task.UPDATE);
+    jobs.start("indexing", queue, this);
     return started;
   }
 
+  /** Has the job close the index, and waits for that. */
   void stop() {
     isStopping = true;
-    wakeups.release();
+    queue.add(Task.REQUESTS);
     stopped.completeOnTimeout(null, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  private void run(KeyIndexWriter index) {
+  @Override
+  public Step step(Task task) throws IOException {
+    KeyIndexWriter index = writer.orElseThrow();
+    runRequests();
+    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    if (isStopping) {
+      close(index);
+    } else if (task == Task.RETRY) {
+      queue.add(Task.UPDATE);
+      return index.retry(now);
+    } else if (task == Task.UPDATE) {
+      long delay = index.step(now);
+      mayPause = index.mayPause(now);
+      return Step.after(Duration.ofMillis(delay));
+    }
+    return Step.DONE;
+  }
+
+  private void close(KeyIndexWriter index) {
     try {
-      loop(index);
-      index.close();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      LOG.info("The latest changes to the key index were not saved: {}", e.toString());
+      if (!isClosed) {
+        isClosed = true;
+        index.close();
+      }
     } finally {
-      isStopping = true;
-      runRequests();
       stopped.complete(null);
     }
   }
 
-  private void loop(KeyIndexWriter index) throws InterruptedException {
-    long startNanos = System.nanoTime();
-    long backoff = MIN_BACKOFF_MILLIS;
-    long resumeAt = 0;
-    while (!isStopping) {
-      runRequests();
-      long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-      long delay = resumeAt - now;
-      if (delay <= 0) {
-        try {
-          delay = index.step(now);
-          long end = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-          resumeAt = end + index.pauseAfter(now, end);
-          backoff = MIN_BACKOFF_MILLIS;
-        } catch (RuntimeException e) {
-          LOG.warn("The key index cannot be updated; retrying in {} ms: {}", backoff, e.toString());
-          resumeAt = now + backoff;
-          backoff = Math.min(MAX_BACKOFF_MILLIS, 2 * backoff);
-        }
-      }
-      if (wakeups.tryAcquire(delay, TimeUnit.MILLISECONDS)) {
-        wakeups.drainPermits();
-      }
-    }
+  @Override
+  public String describe(Task task) {
+    return "the key index";
+  }
+
+  @Override
+  public boolean isPaced() {
+    return mayPause && requests.isEmpty() && !isStopping;
+  }
+
+  @Override
+  public long backlog(long queued) {
+    return writer.orElseThrow().backlog();
   }
 
   private void runRequests() {
@@ -156,7 +180,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
     if (writer.isEmpty() || !requests.offer(task) || isStopping) {
       result.completeExceptionally(unavailable());
     }
-    wakeups.release();
+    queue.add(Task.REQUESTS);
     return result;
   }
 
@@ -183,7 +207,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
       DomainName domain, Predicate<byte[]> matches) {
     return ask(index -> index.storedKeys(domain))
         .thenApplyAsync(
-            keys -> filter(keys, matches), walk -> Jobs.daemon(THREAD + "-search", walk).start())
+            keys -> filter(keys, matches), walk -> Jobs.daemon(SEARCH_THREAD, walk).start())
         .thenCompose(
             found ->
                 ask(

@@ -1,5 +1,7 @@
 package dev.ringo.replica.index;
 
+import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
@@ -12,29 +14,20 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds a node's closed replicas to the key index, and removes the sources whose replicas are gone.
- * Confined to the index's writer, except for {@link #enqueue}. Times are in milliseconds.
+ * Confined to the index's writer, except for {@link #enqueue}.
  */
 final class ReplicaIndexer {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaIndexer.class);
 
   /** Bytes of entries that one step reads. */
   private static final int STEP_BYTES = 2 * 1024 * 1024;
-
-  private static final long MIN_BACKOFF = 1_000;
-  private static final long MAX_BACKOFF = 60_000;
-
-  private record Retry(long due, long backoff) {}
 
   private record Build(
       ChunkId chunk,
@@ -52,6 +45,7 @@ final class ReplicaIndexer {
   private final LsmIndex index;
   private final IndexCoverage coverage;
   private final Runnable onErasedKeys;
+  private final Runnable onUnresolved;
 
   /** The chunks to examine. Guarded by itself. */
   private final Set<ChunkId> changed = new LinkedHashSet<>();
@@ -59,16 +53,25 @@ final class ReplicaIndexer {
   /** The chunks to index, in order. */
   private final Set<ChunkId> queue = new LinkedHashSet<>();
 
-  /** The chunks that could not be read, and are not read again before their retry is due. */
-  private final Set<ChunkId> failed = new HashSet<>();
+  /** Why chunks could not be read. They are not read again before the next {@link #retry}. */
+  private final Map<ChunkId, String> failed = new HashMap<>();
 
-  private final Map<ChunkId, Retry> retries = new HashMap<>();
+  /** The chunks that had a replica without a source, or the reverse, and could not be indexed. */
+  private final Set<ChunkId> unresolved = new LinkedHashSet<>();
+
   private Optional<Build> build = Optional.empty();
 
   /**
    * @param onErasedKeys called when a source with erased keys is removed instead of being purged
+   * @param onUnresolved called when {@link #retry} has new work
    */
-  ReplicaIndexer(IndexedNode node, LsmIndex index, IndexCoverage coverage, Runnable onErasedKeys) {
+  ReplicaIndexer(
+      IndexedNode node,
+      LsmIndex index,
+      IndexCoverage coverage,
+      Runnable onErasedKeys,
+      Runnable onUnresolved) {
+    this.onUnresolved = onUnresolved;
     this.node = node;
     this.index = index;
     this.coverage = coverage;
@@ -82,7 +85,7 @@ final class ReplicaIndexer {
   }
 
   /** Queues changed replicas. Only stale sources are given up, as a replica may be reloading. */
-  void examineChanges(long now) {
+  void examineChanges() {
     List<ChunkId> chunks;
     synchronized (changed) {
       chunks = List.copyOf(changed);
@@ -93,7 +96,7 @@ final class ReplicaIndexer {
       if (unindexed(chunk).isPresent()) {
         queue.add(chunk);
       } else if (coverage.refresh(chunk)) {
-        retryLater(chunk, now);
+        retryLater(chunk);
       }
     }
   }
@@ -112,33 +115,41 @@ final class ReplicaIndexer {
         .filter(replica -> !replica.stored().damage().hasUnknownKeys());
   }
 
-  private void retryLater(ChunkId chunk, long now) {
-    retries.putIfAbsent(chunk, new Retry(now + MIN_BACKOFF, MIN_BACKOFF));
+  private void retryLater(ChunkId chunk) {
+    if (unresolved.add(chunk)) {
+      onUnresolved.run();
+    }
   }
 
-  /** Examines the chunks whose backoff has ended, and removes their obsolete sources. */
-  void retry(long now) {
+  /**
+   * Queues the unresolved chunks again, and removes their obsolete sources.
+   *
+   * @throws IOException if one could not be read since the last call
+   */
+  Step retry() throws IOException {
+    unresolved.removeIf(chunk -> !coverage.refresh(chunk));
+    Optional<String> failure =
+        unresolved.stream().filter(failed::containsKey).map(failed::get).findFirst();
+    failed.clear();
+    queue.addAll(unresolved);
     List<ChunkId> obsolete = new ArrayList<>();
-    for (ChunkId chunk : List.copyOf(retries.keySet())) {
-      Retry retry = retries.get(chunk);
-      if (!coverage.refresh(chunk)) {
-        retries.remove(chunk);
-        failed.remove(chunk);
-      } else if (retry.due() <= now) {
-        long backoff = Math.min(MAX_BACKOFF, 2 * retry.backoff());
-        retries.put(chunk, new Retry(now + backoff, backoff));
-        failed.remove(chunk);
-        queue.add(chunk);
-        Optional<Source> source = index.source(chunk);
-        if (source.filter(this::isGone).isPresent()) {
-          obsolete.add(chunk);
-        } else if (source.filter(this::hasMissedErasure).isPresent()) {
-          obsolete.add(chunk);
-          onErasedKeys.run();
-        }
+    for (ChunkId chunk : unresolved) {
+      Optional<Source> source = index.source(chunk);
+      if (source.filter(this::isGone).isPresent()) {
+        obsolete.add(chunk);
+      } else if (source.filter(this::hasMissedErasure).isPresent()) {
+        obsolete.add(chunk);
+        onErasedKeys.run();
       }
     }
     index.remove(obsolete);
+    obsolete.stream().filter(chunk -> !coverage.refresh(chunk)).forEach(unresolved::remove);
+    if (failure.isPresent()) {
+      throw new IOException(failure.get());
+    }
+    return unresolved.isEmpty()
+        ? Step.DONE
+        : Step.blocked(unresolved.iterator().next() + " is damaged, being erased, or not loaded");
   }
 
   /** An unpublished replica may return for as long as its data file exists. */
@@ -170,16 +181,16 @@ final class ReplicaIndexer {
   }
 
   /** Adds a part of a replica to the index's buffer, and returns whether that was its last part. */
-  boolean step(long now) {
+  boolean step() {
     while (build.isEmpty() && !queue.isEmpty()) {
       ChunkId chunk = queue.iterator().next();
       queue.remove(chunk);
       // An incomplete source waits for a flush, after which its chunk is examined again.
-      if (!index.isIncomplete(chunk) && !failed.contains(chunk)) {
+      if (!index.isIncomplete(chunk) && !failed.containsKey(chunk)) {
         build = unindexed(chunk).map(replica -> begin(chunk, replica));
       }
     }
-    return build.isPresent() && advance(build.get(), now);
+    return build.isPresent() && advance(build.get());
   }
 
   private Build begin(ChunkId chunk, PublishedReplica replica) {
@@ -190,13 +201,13 @@ final class ReplicaIndexer {
         chunk, identity, new KeyScan(replica.seal()), writer, node.obsoleteIn(replica));
   }
 
-  private boolean advance(Build current, long now) {
+  private boolean advance(Build current) {
     ChunkId chunk = current.chunk();
     Optional<PublishedReplica> replica =
         readable(chunk)
             .filter(found -> IndexedReplica.identityOf(found).equals(current.identity()));
     if (replica.isEmpty() || !index.isIncomplete(chunk)) {
-      abandon(chunk, now);
+      abandon(chunk);
       return false;
     }
     StoredLog log = replica.get().stored();
@@ -208,9 +219,8 @@ final class ReplicaIndexer {
         return true;
       }
     } catch (IOException | RuntimeException e) {
-      LOG.info("The replica of {} cannot be indexed now: {}", chunk, e.toString());
-      failed.add(chunk);
-      abandon(chunk, now);
+      failed.put(chunk, chunk + " cannot be indexed: " + Jobs.causeOf(e));
+      abandon(chunk);
       if (log.isDamaged()) {
         node.onDamage(chunk);
       }
@@ -218,9 +228,9 @@ final class ReplicaIndexer {
     return false;
   }
 
-  private void abandon(ChunkId chunk, long now) {
+  private void abandon(ChunkId chunk) {
     build = Optional.empty();
     index.remove(List.of(chunk));
-    retryLater(chunk, now);
+    retryLater(chunk);
   }
 }

@@ -5,6 +5,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.view.Announcements;
 import dev.ringo.ring.NodeProfile;
@@ -15,9 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells the cluster whether this node is weighted, and whether it is full. Runs on its own thread.
- */
+/** Tells the cluster whether this node is weighted, and whether it is full. */
 public final class ProfileReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProfileReporter.class);
@@ -50,10 +49,14 @@ public final class ProfileReporter {
   }
 
   public static void start(
-      ActorSystem<?> system, Announcements announcements, StorageLimit limit, boolean onDisk) {
+      ActorSystem<?> system,
+      Announcements announcements,
+      StorageLimit limit,
+      boolean onDisk,
+      Jobs jobs) {
     ProfileReporter reporter = new ProfileReporter(system, announcements, limit, onDisk);
     reporter.report();
-    BackgroundTask.repeat(system, "ringo-profile", INTERVAL, reporter::report);
+    jobs.repeat("profile", INTERVAL, reporter::report);
   }
 
   private void report() {

@@ -15,7 +15,6 @@ import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
-import dev.ringo.storage.blob.OrphanBlobCleaner;
 import dev.ringo.storage.blob.SpooledBlob;
 import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
@@ -79,17 +78,6 @@ public abstract class NodesWithBlobs {
   }
 
   BlobFiles start(int number, FileAccess disk) throws IOException {
-    // The host's first cleanup may run late, and must not delete the files that a test has aged.
-    return start(
-        number,
-        disk,
-        new OrphanBlobCleaner(
-            directory -> {
-              throw new IOException("this node has no entries");
-            }));
-  }
-
-  BlobFiles start(int number, FileAccess disk, OrphanBlobCleaner leftovers) throws IOException {
     BlobFiles files =
         new BlobFiles(Files.createDirectories(root.resolve("node" + number)), disk, RESERVE);
     files.clearIncoming();
@@ -103,7 +91,6 @@ public abstract class NodesWithBlobs {
                 nodes,
                 chunk -> !withoutReplica.contains(node(number)),
                 2,
-                leftovers,
                 throttle)));
     return files;
   }

@@ -1,9 +1,9 @@
 package dev.ringo.replica.blob;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.ringo.format.BlobRef;
-import dev.ringo.format.file.FileAccess;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -14,15 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** The cleaner deletes orphaned blobs, and no others. */
 @Tag("system")
 final class OrphanBlobCleanerTest extends NodesWithBlobs {
+
+  private static void clean(OrphanBlobCleaner cleaner, BlobFiles files, Instant now)
+      throws IOException {
+    for (Path directory : cleaner.findDue(files, now)) {
+      cleaner.clean(files, directory, now);
+    }
+  }
 
   private static void makeOld(Path file, Instant now) throws IOException {
     Files.setLastModifiedTime(
@@ -53,7 +57,7 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
           file, FileTime.from(now.minus(OrphanBlobCleaner.GRACE_PERIOD).minusSeconds(1)));
     }
     OrphanBlobCleaner leftovers = new OrphanBlobCleaner(directory -> Set.of(needed.name()));
-    leftovers.clean(files, now);
+    clean(leftovers, files, now);
     assertThat(BlobFiles.blobsIn(files.directoryOf(CHUNK)))
         .containsExactlyInAnyOrder(path(files, needed), path(files, fresh));
 
@@ -62,12 +66,12 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
         path(files, fresh),
         FileTime.from(now.minus(OrphanBlobCleaner.GRACE_PERIOD).minusSeconds(1)));
     assertThat(files.holds(CHUNK, fresh)).isTrue();
-    leftovers.clean(files, now);
+    clean(leftovers, files, now);
     assertThat(files.holds(CHUNK, fresh)).isTrue();
 
     // An erasure has to search the chunk until its last orphan is gone.
     assertThat(files.unchecked().chunks()).containsExactly(CHUNK);
-    leftovers.clean(files, now.plus(OrphanBlobCleaner.GRACE_PERIOD.multipliedBy(2)));
+    clean(leftovers, files, now.plus(OrphanBlobCleaner.GRACE_PERIOD.multipliedBy(2)));
     assertThat(files.unchecked().chunks()).isEmpty();
   }
 
@@ -105,7 +109,7 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
     }
     Instant now = Instant.now();
     makeOld(path(files, orphan), now);
-    new OrphanBlobCleaner(any -> Set.of()).clean(new BlobFiles(directory.getParent()), now);
+    clean(new OrphanBlobCleaner(any -> Set.of()), new BlobFiles(directory.getParent()), now);
     assertThat(path(files, orphan)).doesNotExist();
   }
 
@@ -119,46 +123,6 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
   }
 
   @Test
-  void cleanupsDoNotOverlap() throws Exception {
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch mayEnd = new CountDownLatch(1);
-    OrphanBlobCleaner slow =
-        new OrphanBlobCleaner(
-            directory -> {
-              begun.countDown();
-              await(mayEnd);
-              return Set.of();
-            },
-            Duration.ofMillis(1));
-    BlobFiles files = start(1, new FileAccess(), slow);
-    Path file = leftover(files, CHUNK, Instant.now());
-    assertThat(begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    // Other tasks still get threads, although more cleanups are due.
-    BlobRef value = receive(files, random(10)).value();
-    for (int i = 0; i < 500; i++) {
-      assertThat(pull(1, value)).isEqualTo(Outcome.COMPLETE);
-      Files.delete(path(files, value));
-    }
-    mayEnd.countDown();
-    testKit
-        .createTestProbe()
-        .awaitAssert(
-            LIMIT,
-            () -> {
-              assertThat(file).doesNotExist();
-              return null;
-            });
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      assertThat(latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  @Test
   void aBlobBeingCompletedIsNotAnOrphan() throws IOException {
     BlobFiles files = new BlobFiles(root);
     files.clearIncoming();
@@ -168,7 +132,7 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
     Instant now = Instant.now();
     makeOld(part, now);
     try (PartFile open = files.openPart(CHUNK, value)) {
-      new OrphanBlobCleaner(directory -> Set.of()).clean(files, now);
+      clean(new OrphanBlobCleaner(directory -> Set.of()), files, now);
       assertThat(part).exists();
       assertThat(open.missing()).isNotEmpty();
     }
@@ -181,10 +145,10 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
     Instant now = Instant.now();
     leftover(files, CHUNK, now);
     OrphanBlobCleaner leftovers = new OrphanBlobCleaner(directory -> Set.of());
-    leftovers.clean(files, now);
+    clean(leftovers, files, now);
     assertThat(leftovers.trackedDirectoryCount()).isEqualTo(1);
     Files.delete(files.directoryOf(CHUNK));
-    leftovers.clean(files, now);
+    clean(leftovers, files, now);
     assertThat(leftovers.trackedDirectoryCount()).isZero();
   }
 
@@ -206,7 +170,9 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
               throw new IOException("on purpose");
             });
     for (int i = 1; i <= 3; i++) {
-      leftovers.clean(files, now);
+      for (Path directory : leftovers.findDue(files, now)) {
+        assertThatIOException().isThrownBy(() -> leftovers.clean(files, directory, now));
+      }
       assertThat(read).hasSize(i * OrphanBlobCleaner.MAX_REPLICAS_PER_RUN);
     }
     assertThat(left).allMatch(Files::exists);

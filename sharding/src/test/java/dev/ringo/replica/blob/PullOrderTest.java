@@ -18,7 +18,6 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
-import dev.ringo.storage.blob.OrphanBlobCleaner;
 import dev.ringo.throttle.ReplicationThrottle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +70,6 @@ final class PullOrderTest {
             nodes,
             chunk -> true,
             PARALLELISM,
-            new OrphanBlobCleaner(directory -> Set.of()),
             new ReplicationThrottle(0, 0)));
   }
 

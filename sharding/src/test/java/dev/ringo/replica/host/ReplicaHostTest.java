@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
+import dev.ringo.job.Jobs;
 import dev.ringo.replica.FakeMetadata;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica.ClaimReply;
@@ -74,7 +75,8 @@ final class ReplicaHostTest {
                   new StorageLimit(1_000_000, false),
                   Optional.empty(),
                   ConcurrentHashMap.newKeySet(),
-                  metadata),
+                  metadata,
+                  new Jobs(node.member().system())),
               Set.of(),
               doubted));
   private final TestProbe<ClaimReply> replies = testkit.createTestProbe();

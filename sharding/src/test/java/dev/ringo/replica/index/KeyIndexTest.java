@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.FieldWriter;
@@ -12,6 +13,7 @@ import dev.ringo.format.Placeholder;
 import dev.ringo.job.Jobs;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
+import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.ReplicaListener;
 import dev.ringo.replication.Batch;
@@ -71,6 +73,7 @@ class KeyIndexTest {
   private KeyIndexWriter index;
   private ReplicaListener listener;
   private long now;
+  private final List<String> failures = new ArrayList<>();
 
   private final IndexedNode node =
       new IndexedNode() {
@@ -120,7 +123,7 @@ class KeyIndexTest {
 
   @BeforeEach
   void start() {
-    index = new KeyIndexWriter(node, storage(), SCRUB_PERIOD, () -> {});
+    index = new KeyIndexWriter(node, storage(), SCRUB_PERIOD, () -> {}, () -> {});
     listener = index;
     now = 0;
     published.keySet().forEach(listener::onChange);
@@ -139,7 +142,15 @@ class KeyIndexTest {
 
   private void runFor(int seconds) {
     for (long end = now + 1000L * seconds; now < end; ) {
+      long before = now;
       now += Math.max(1, index.step(now));
+      try {
+        if (now / 1000 != before / 1000) {
+          index.retry(now);
+        }
+      } catch (IOException e) {
+        failures.add(e.getMessage());
+      }
     }
   }
 
@@ -215,6 +226,7 @@ class KeyIndexTest {
     publish(0, 1, entry("a", "1"));
     runFor(30);
     assertThat(covered()).isEmpty();
+    assertThat(failures).hasSizeGreaterThan(3).allMatch(it -> it.contains(id(0).toString()));
 
     canSync = true;
     runFor(120);
@@ -466,7 +478,8 @@ class KeyIndexTest {
   @Test
   void theRunningServiceFindsAndPurgesTheKeysOfAReplicaThatIsBeingDropped() throws IOException {
     NodeKeyIndex service = new NodeKeyIndex();
-    listener = service.start(node, storage(), SCRUB_PERIOD);
+    ActorTestKit kit = ReplicaOnDisk.systemOn(directory.resolve("journal"));
+    listener = service.start(node, storage(), SCRUB_PERIOD, new Jobs(kit.system()));
     try {
       publish(0, 1, entry("a", "first"), entry(SECRET, "old"));
       await().until(() -> service.stats().indexed() == 1);
@@ -477,6 +490,7 @@ class KeyIndexTest {
       assertThat(indexFilesWith(SECRET)).isEmpty();
     } finally {
       service.stop();
+      kit.shutdownTestKit();
     }
     assertThat(service.purge(DOMAIN, bytes(SECRET))).isCompletedExceptionally();
   }
@@ -487,12 +501,12 @@ class KeyIndexTest {
     for (int chunk = 0; chunk < atStart; chunk++) {
       publish(chunk, 1, entry("a", "1"));
     }
-    assertThat(index.pauseAfter(0, 30)).isEqualTo(30);
+    assertThat(index.mayPause(0)).isTrue();
     runFor(20);
     for (int added = 0; added <= KeyIndexWriter.MAX_BACKLOG_GROWTH; added++) {
-      assertThat(index.pauseAfter(now, now + 30)).isEqualTo(30);
+      assertThat(index.mayPause(now)).isTrue();
       publish(atStart + added, 1, entry("a", "1"));
     }
-    assertThat(index.pauseAfter(now, now + 30)).isZero();
+    assertThat(index.mayPause(now)).isFalse();
   }
 }
