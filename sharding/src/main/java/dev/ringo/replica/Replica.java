@@ -496,6 +496,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (!isPartial) {
       state.sortKeys();
     }
+    missingBlobs.onAppended();
     closeIfDue(state);
   }
 
