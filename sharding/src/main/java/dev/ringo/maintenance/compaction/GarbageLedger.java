@@ -78,6 +78,7 @@ final class GarbageLedger {
   }
 
   /** Writes the file if it is out of date. */
+  @SuppressWarnings("EnumOrdinal") // A test fixes the order.
   void save() throws IOException {
     if (needsSaving()) {
       StringBuilder text = new StringBuilder(cursor.toString());
