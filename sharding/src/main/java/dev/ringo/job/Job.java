@@ -27,7 +27,7 @@ public interface Job<K> {
   }
 
   /** Whether an exception only means that the item has to wait, like {@link Step#blocked}. */
-  default boolean isBlockedBy(Exception failure) {
+  default boolean isBlockedBy(Throwable failure) {
     return false;
   }
 

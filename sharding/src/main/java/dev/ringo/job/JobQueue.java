@@ -6,7 +6,6 @@ import dev.ringo.replication.DueQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -82,10 +82,14 @@ public final class JobQueue<K> {
 
   /** Makes an item due after a delay, unless it is due earlier. */
   public synchronized void addAfter(K item, Duration delay) {
-    schedule(item, now() + delay.toNanos());
+    // The sum must not overflow, and a retention period may last for centuries.
+    schedule(item, now() + Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2));
   }
 
-  /** Forgets an item that is no longer needed, and its failure. A step in progress continues. */
+  /**
+   * Forgets an item that is no longer needed, and its failure. A step in progress continues, and
+   * its outcome may schedule the item again.
+   */
   public synchronized void remove(K item) {
     due.remove(item);
     timers.remove(item);
@@ -178,7 +182,7 @@ public final class JobQueue<K> {
         Math.max(MAX_CHEAP_BACKOFF, Math.min(MAX_BACKOFF, COST_FACTOR * (now - started)));
     Failure failure =
         new Failure(
-            failures.size() < MAX_CAUSES ? cause : before.cause(),
+            failures.size() < MAX_CAUSES || !before.cause().equals(OMITTED) ? cause : OMITTED,
             isBlocked,
             before.first(),
             now,
@@ -188,7 +192,7 @@ public final class JobQueue<K> {
     failures.put(item, failure);
     schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
     lastError =
-        Optional.of(new Problem(job.describe(item), cause, Instant.now(), Optional.empty()));
+        Optional.of(new Problem(describe(item, job), cause, Instant.now(), Optional.empty()));
     return failure;
   }
 
@@ -200,17 +204,19 @@ public final class JobQueue<K> {
     State worst = failures.isEmpty() ? State.IDLE : State.RETRYING;
     if (inProgress.isPresent() && now - advanced >= settings.stalledAfter().toNanos()) {
       worst = State.STALLED;
-      problems.add(problem(job.describe(inProgress.get()), "no progress", advanced, settings));
+      problems.add(problem(describe(inProgress.get(), job), "no progress", advanced, settings));
     }
     for (Map.Entry<K, Failure> failed : failures.entrySet()) {
       K item = failed.getKey();
       queued += due.contains(item) || inProgress.equals(Optional.of(item)) ? 0 : 1;
       State state = stateOf(failed.getValue(), settings);
-      worst = Collections.max(List.of(worst, state));
-      if (!state.isHealthy() && problems.size() < MAX_REPORTED) {
+      boolean isWorse = state.compareTo(worst) > 0;
+      worst = isWorse ? state : worst;
+      if (!state.isHealthy() && (isWorse || problems.size() < MAX_REPORTED)) {
         problems.add(
+            isWorse ? 0 : problems.size(),
             problem(
-                job.describe(item), failed.getValue().cause, failed.getValue().first, settings));
+                describe(item, job), failed.getValue().cause, failed.getValue().first, settings));
       }
     }
     long backlog = job.backlog(queued);
@@ -227,6 +233,15 @@ public final class JobQueue<K> {
       return State.FAILING;
     }
     return nanos >= settings.stalledAfter().toNanos() ? State.STALLED : State.RETRYING;
+  }
+
+  /** Never throws, as that would end the job's thread or the node's health report. */
+  static <K> String describe(K item, Job<K> job) {
+    try {
+      return job.describe(item);
+    } catch (RuntimeException e) {
+      return item.toString();
+    }
   }
 
   /** No retry cures missing permissions. */

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 public interface RequestingJob<K> extends Job<K> {
 
   @Override
-  default boolean isBlockedBy(Exception failure) {
+  default boolean isBlockedBy(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof ReadException request
         && switch (request.failure().reason()) {

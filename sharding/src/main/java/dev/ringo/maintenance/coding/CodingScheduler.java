@@ -52,10 +52,6 @@ public final class CodingScheduler implements Job<CodingScheduler.Task> {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration DAMAGE_INTERVAL = Duration.ofSeconds(30);
-
-  /** Keeps a timer within the range of nanoseconds. */
-  private static final Duration MAX_WAIT = Duration.ofDays(365);
-
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
 
   /** An item of the job. */
@@ -276,8 +272,7 @@ public final class CodingScheduler implements Job<CodingScheduler.Task> {
     } else if (!pays) {
       return CodingStatus.SMALL_VALUES;
     } else if (ripe > Instant.now().getEpochSecond()) {
-      long seconds = Math.min(ripe - Instant.now().getEpochSecond(), MAX_WAIT.toSeconds());
-      queue.addAfter(new Chunk(chunk), Duration.ofSeconds(seconds));
+      queue.addAfter(new Chunk(chunk), Duration.ofSeconds(ripe - Instant.now().getEpochSecond()));
       return CodingStatus.TOO_YOUNG;
     } else if (!state.isConvertible()
         || replica.times().isEmpty()
