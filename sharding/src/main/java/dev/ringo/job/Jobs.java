@@ -31,7 +31,7 @@ public final class Jobs {
   /** Short steps add up to a pause of this length. The pause after a long one is capped. */
   private static final long MIN_PAUSE = Duration.ofMillis(10).toNanos();
 
-  private static final long MAX_PAUSE = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
   private static final long WARNING_SPACING = Duration.ofMinutes(1).toNanos();
   private static final int MAX_CAUSE_LENGTH = 400;
 
@@ -153,7 +153,11 @@ public final class Jobs {
         queue.end(job.step(item), job);
       } catch (Throwable e) {
         // An error must not end the thread: reading a truncated mapped file throws one.
-        log(item, e, queue.fail(causeOf(e), job));
+        if (job.isBlockedBy(e)) {
+          queue.end(Step.blocked(causeOf(e)), job);
+        } else {
+          log(item, e, queue.fail(causeOf(e), job));
+        }
       }
       long end = System.nanoTime();
       unpausedNanos += end - start;

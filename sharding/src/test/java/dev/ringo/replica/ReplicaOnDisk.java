@@ -12,6 +12,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.coding.Slot;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.Replica.ClaimReply;
@@ -117,7 +118,8 @@ public abstract class ReplicaOnDisk {
                     limit,
                     values,
                     active,
-                    metadata),
+                    metadata,
+                    new Jobs(node.member().system())),
                 Set.of(),
                 doubted));
   }
