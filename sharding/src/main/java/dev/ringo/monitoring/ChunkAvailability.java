@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +40,7 @@ public record ChunkAvailability(
    *
    * @param offline the domains and tables with a missing or unavailable chunk
    * @param awaited the absent stores that those chunks wait for
+   * @param weak the placements of the incomplete chunks
    */
   public record Totals(
       int targetReplicas,
@@ -48,7 +50,8 @@ public record ChunkAvailability(
       long unavailable,
       long lone,
       List<Offline> offline,
-      List<StoreId> awaited) {}
+      List<StoreId> awaited,
+      Set<Placement> weak) {}
 
   /**
    * The offline chunks of the domain or table with a first chunk.
@@ -64,6 +67,7 @@ public record ChunkAvailability(
    * @param complete the number of copies in those that an owner could continue from
    */
   private record Condition(
+      Placement placement,
       List<StoreId> survivors,
       int complete,
       List<StoreId> awaited,
@@ -78,9 +82,9 @@ public record ChunkAvailability(
     final Map<DomainName, Long> offline = new HashMap<>();
     final Map<DomainName, Long> undecodable = new HashMap<>();
     final Map<StoreId, Long> awaited = new HashMap<>();
+    final Map<Placement, Long> weak = new HashMap<>();
     long present;
     long missing;
-    long incomplete;
     long unavailable;
     long lone;
 
@@ -93,7 +97,9 @@ public record ChunkAvailability(
       } else {
         targets.merge(condition.target, chunks, Long::sum);
         present += chunks;
-        incomplete += condition.isIncomplete ? chunks : 0;
+        if (condition.isIncomplete) {
+          weak.merge(condition.placement, chunks, Long::sum);
+        }
         unavailable += condition.isOffline ? chunks : 0;
         lone += (condition.complete == 1 && condition.target > 1) ? chunks : 0;
       }
@@ -108,7 +114,7 @@ public record ChunkAvailability(
           keysOf(targets).reduce(0, Math::max),
           present,
           missing,
-          incomplete,
+          weak.values().stream().reduce(0L, Long::sum),
           unavailable,
           lone,
           keysOf(offline)
@@ -120,7 +126,8 @@ public record ChunkAvailability(
                           offline.get(name),
                           undecodable.getOrDefault(name, 0L)))
               .toList(),
-          keysOf(awaited).sorted().toList());
+          keysOf(awaited).sorted().toList(),
+          keysOf(weak).collect(Collectors.toSet()));
     }
 
     private static <K> Stream<K> keysOf(Map<K, Long> counts) {
@@ -300,6 +307,7 @@ public record ChunkAvailability(
                 || !awaited.isEmpty()
                 || hasUnreadable);
     return new Condition(
+        placement,
         survivors,
         copies,
         awaited,

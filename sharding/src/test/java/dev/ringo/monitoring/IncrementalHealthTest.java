@@ -3,6 +3,7 @@ package dev.ringo.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.metadata.ChunkCounts;
+import dev.ringo.metadata.ChunkCounts.Placement;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainRecord;
@@ -214,7 +215,8 @@ final class IncrementalHealthTest {
                         (a, b) -> new Offline(a.first(), a.chunks() + b.chunks(), 0),
                         LinkedHashMap::new))
                 .values()),
-        all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList());
+        all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList(),
+        all.stream().flatMap(it -> it.weak().stream()).collect(Collectors.toSet()));
   }
 
   private Totals recount(DomainImage domain, ChunkId id) {
@@ -246,14 +248,24 @@ final class IncrementalHealthTest {
       }
     }
     if (readable == 0) {
-      return new Totals(0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 0)), awaited);
+      return new Totals(
+          0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 0)), awaited, Set.of());
     }
     int target = domain.replicaCount();
     int incomplete = verified < Math.max(target, state.replicas().size()) ? 1 : 0;
     int lone = (complete == 1 && target > 1) ? 1 : 0;
+    Set<Placement> weak = incomplete > 0 ? Set.of(Placement.of(state, target)) : Set.of();
     return complete > 0 || mayElect
-        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of())
+        ? new Totals(target, 1, 0, incomplete, 0, lone, List.of(), List.of(), weak)
         : new Totals(
-            target, 1, 0, incomplete, 1, lone, List.of(new Offline(domain.first(), 1, 0)), awaited);
+            target,
+            1,
+            0,
+            incomplete,
+            1,
+            lone,
+            List.of(new Offline(domain.first(), 1, 0)),
+            awaited,
+            weak);
   }
 }

@@ -205,7 +205,8 @@ abstract class FakeStatus extends AbstractRingoClient {
             0,
             0,
             List.of(),
-            List.of());
+            List.of(),
+            Set.of());
     return done(ClusterHealth.of(health, List.of(), chunks, outage, MetadataHealth.UNKNOWN));
   }
 
