@@ -195,7 +195,7 @@ final class Repairer implements Job<ChunkId> {
   private void completeErasure(ChunkId chunk) {
     local.blobs().ifPresent(values -> values.files().requestCleanup(chunk));
     FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
-        .whenComplete((done, failure) -> context.actors().tell(chunk, Replica.Erased.UNKNOWN));
+        .whenComplete((done, failure) -> context.actors().tell(chunk, Replica.Reindex.INSTANCE));
   }
 
   private Optional<PublishedReplica> damaged(ChunkId chunk) {

@@ -49,7 +49,7 @@ final class DomainExpiry {
   /** The effects of an examination. */
   interface Effects {
 
-    /** Has the domain examined again after a delay, or earlier. */
+    /** Has the domain examined again after a delay of at least a second, or earlier. */
     void examineAfter(Duration delay);
 
     /** Has the domain examined again when the cluster's clock has reached a time, or earlier. */
@@ -130,6 +130,9 @@ final class DomainExpiry {
 
   private volatile Set<ChunkId> toClose = Set.of();
 
+  /** The first chunk that the latest examination has asked to expire or to drop. */
+  private Optional<Long> removing = Optional.empty();
+
   DomainExpiry(
       ClusterView view,
       NodeRpc rpc,
@@ -153,12 +156,17 @@ final class DomainExpiry {
     return toClose.contains(chunk);
   }
 
+  Optional<Long> removing() {
+    return removing;
+  }
+
   /** Closes, expires and drops what is due, and returns the number of replicas examined. */
   int examine(NavigableMap<Long, PublishedReplica> replicas) {
     Stream.of(firstEntrySeconds, ahead, expiredSince, emptySince, searched, measured, dependents)
         .forEach(chunks -> chunks.keySet().removeIf(chunk -> local.replicaOf(chunk).isEmpty()));
     RetentionPolicy policy = catalog.policy(domain);
     Set<ChunkId> closing = new HashSet<>();
+    removing = Optional.empty();
 
     int examined = 0;
     int drops = 0;
@@ -170,6 +178,7 @@ final class DomainExpiry {
         }
       } else if (mayDrop(replica)) {
         effects.drop(replica);
+        removing = removing.or(() -> Optional.of(replica.info().number()));
         effects.examineAfter(Duration.ZERO);
         if (++drops == MAX_DROPS) {
           break;
@@ -363,6 +372,9 @@ final class DomainExpiry {
     Optional<Long> end =
         chunk == replica.info().number() ? endOfEntries(replica) : Optional.empty();
     catalog.expire(domain, new PolicyChange.Expire(chunk, isRetained, end), policy);
+    if (catalog.removalPause().isEmpty()) {
+      removing = removing.or(() -> Optional.of(chunk));
+    }
     // The change may fail.
     effects.examineAfter(Duration.ZERO);
   }

@@ -102,7 +102,7 @@ final class IdleReplicas {
 
   private void watch(ActorRef<?> claimant, Set<ChunkId> chunks) {
     watches.put(claimant, new Watch(chunks, System.nanoTime()));
-    context.watchWith(claimant, new ReplicaHost.Step(() -> onClaimantStopped(claimant)));
+    context.watchWith(claimant, new ReplicaHost.Task(() -> onClaimantStopped(claimant)));
   }
 
   private void onClaimantStopped(ActorRef<?> claimant) {
@@ -118,7 +118,7 @@ final class IdleReplicas {
     if (!isCheckScheduled && !active.isEmpty()) {
       isCheckScheduled = true;
       context.scheduleOnce(
-          policy.checkInterval(), context.getSelf(), new ReplicaHost.Step(this::check));
+          policy.checkInterval(), context.getSelf(), new ReplicaHost.Task(this::check));
     }
   }
 

@@ -8,12 +8,14 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.job.JobQueue;
 import dev.ringo.job.Jobs;
+import dev.ringo.job.Step;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
-import dev.ringo.replica.host.ReplicaHost.Step;
+import dev.ringo.replica.host.ReplicaHost.Task;
 import dev.ringo.replica.host.ReplicaInventory.Treatment;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
@@ -30,8 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -43,7 +44,6 @@ import java.util.function.Supplier;
 final class LocalReplicas {
 
   private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
-  private static final Duration DELETE_RETRY_DELAY = Duration.ofSeconds(5);
 
   /**
    * Number of failed recoveries after which the events, rather than an index, are assumed to be
@@ -75,10 +75,16 @@ final class LocalReplicas {
   private final Optional<PassivatedReplicas> passivated;
 
   /**
-   * Completes when all queued deletions are done. They run sequentially, because each blocks all
-   * writes of the node.
+   * A replica whose files are to be deleted. No new replica of its chunk is created before that.
    */
-  private CompletionStage<Void> deletions = CompletableFuture.completedFuture(null);
+  private record Dropped(ChunkId chunk, String persistenceId, boolean isTable) {
+    @Override
+    public String toString() {
+      return persistenceId;
+    }
+  }
+
+  private final JobQueue<Dropped> deletions = new JobQueue<>();
 
   /**
    * @param suspect receives the chunks whose local replica is lost
@@ -89,30 +95,23 @@ final class LocalReplicas {
     this.context = context;
     this.node = node;
     this.suspect = suspect;
-    onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
-    onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
-    dropCheck =
-        new DropCheck(
-            node.system(),
-            node.log(),
-            node.rpc(),
-            node.published(),
-            node.metadata(),
-            node.blobs(),
-            node.store().onDisk());
+    onRecovered = Task.onMessage(context, Replica.Recovered.class, this::handleRecovered);
+    onDropping = Task.onMessage(context, Replica.Dropping.class, this::handleDropping);
+    dropCheck = DropCheck.start(node);
     health = node.health();
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
     idle = new IdleReplicas(context, node.published(), node.limit(), PassivationPolicy.from(store));
-    onPassivating = Step.onMessage(context, Replica.Passivating.class, this::handlePassivating);
+    onPassivating = Task.onMessage(context, Replica.Passivating.class, this::handlePassivating);
     ActorRef<ReplicaHost.Command> host = context.getSelf();
+    node.jobs().start("deletion", deletions, dropped -> delete(dropped, host));
     passivated =
         node.store().onDisk()
             ? Optional.of(
                 new PassivatedReplicas(
                     context.getSystem(),
                     node.published()::containsKey,
-                    chunk -> host.tell(new Step(() -> activate(chunk))),
+                    chunk -> host.tell(new Task(() -> activate(chunk))),
                     node.published()::requestSeal))
             : Optional.empty();
   }
@@ -190,7 +189,7 @@ final class LocalReplicas {
   private void requestStop(ChunkId chunk) {
     if (state(chunk) == ReplicaLifecycle.PASSIVATING) {
       inventory.row(chunk).actor.tell(new Replica.Passivate(onPassivating));
-      context.scheduleOnce(RESTART_DELAY, context.getSelf(), new Step(() -> requestStop(chunk)));
+      context.scheduleOnce(RESTART_DELAY, context.getSelf(), new Task(() -> requestStop(chunk)));
     }
   }
 
@@ -210,7 +209,7 @@ final class LocalReplicas {
     }
     context.pipeToSelf(
         passivated.orElseThrow().passivate(chunk, replica),
-        (released, failure) -> new Step(() -> onReleased(chunk, released, failure)));
+        (released, failure) -> new Task(() -> onReleased(chunk, released, failure)));
   }
 
   private void onReleased(ChunkId chunk, PublishedReplica released, Throwable failure) {
@@ -322,7 +321,7 @@ final class LocalReplicas {
   private void start(ChunkId chunk) {
     ActorRef<ReplicaHost.Command> host = context.getSelf();
     Consumer<Boolean> onUnreadable =
-        isDamaged -> host.tell(new Step(() -> handleUnreadable(chunk, isDamaged)));
+        isDamaged -> host.tell(new Task(() -> handleUnreadable(chunk, isDamaged)));
     Behavior<Replica.Command> behavior =
         isTable(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
@@ -331,7 +330,7 @@ final class LocalReplicas {
     node.active().add(chunk);
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
-    context.watchWith(replica, new Step(() -> host.tell(new Step(() -> onTerminated(chunk)))));
+    context.watchWith(replica, new Task(() -> host.tell(new Task(() -> onTerminated(chunk)))));
     inventory.row(chunk).actor = replica;
     if (passivated.isPresent() && !isTable(chunk)) {
       idle.onStarted(chunk);
@@ -396,7 +395,7 @@ final class LocalReplicas {
       case RESTARTED -> restart(chunk);
       case RECOVERY_BACKOFF, RESTART_BACKOFF ->
           context.scheduleOnce(
-              RESTART_DELAY, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
+              RESTART_DELAY, context.getSelf(), new Task(() -> recover(chunk, isTable(chunk))));
       case QUARANTINING -> {
         switch (inventory.row(chunk).treatment) {
           case ACCEPT_LOSS -> acceptLoss(chunk);
@@ -412,7 +411,7 @@ final class LocalReplicas {
         if (previous == ReplicaLifecycle.EMPTY) {
           deleteLeftovers(chunk);
         } else {
-          deleteDropped(chunk);
+          deletions.add(new Dropped(chunk, persistenceIdOf(chunk), isTable(chunk)));
         }
       }
       default -> throw new IllegalStateException("Unexpected state after termination: " + next);
@@ -426,7 +425,7 @@ final class LocalReplicas {
         inventory.row(chunk).hasLostFile
             ? node.store().deleteEmpty(context.getSystem(), id)
             : node.deleteLeftovers(context.getSystem(), chunk, id),
-        (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
+        (done, failure) -> new Task(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
   void drop(ReplicaHost.DropReplica command) {
@@ -434,11 +433,13 @@ final class LocalReplicas {
     if (replica == null || !replica.replica().equals(command.replica())) {
       return;
     }
-    if (command.remaining().isPresent()
-        && node.metadata()
-            .find(command.chunk())
-            .filter(it -> it.allowsDrop(command.replica(), command.epoch()))
-            .isEmpty()) {
+    BooleanSupplier isAllowed =
+        () ->
+            node.metadata()
+                .find(command.chunk())
+                .filter(it -> it.allowsDrop(command.replica(), command.epoch()))
+                .isPresent();
+    if (command.remaining().isPresent() && !isAllowed.getAsBoolean()) {
       parkedDrops.park(command.chunk(), command);
       return;
     }
@@ -452,7 +453,8 @@ final class LocalReplicas {
         };
     if (command.remaining().isPresent() && dropCheck.isNeeded(replica)) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
+      dropCheck.request(
+          command.chunk(), command.remaining().get(), isAllowed, () -> host.tell(new Task(drop)));
     } else {
       drop.run();
     }
@@ -474,34 +476,20 @@ final class LocalReplicas {
     }
   }
 
-  /** What a crash leaves of the replica is not listed in the metadata, so it is dropped again. */
-  private void deleteDropped(ChunkId chunk) {
-
-    ActorSystem<?> system = context.getSystem();
-    String id = persistenceIdOf(chunk);
-    boolean isTable = isTable(chunk);
-    deletions =
-        deletions
-            .exceptionally(failed -> null)
-            .thenCompose(next -> node.store().erase(system, id, isTable))
-            .thenCompose(done -> node.deleteLeftovers(system, chunk, id));
-    context.pipeToSelf(deletions, (done, failure) -> new Step(() -> onDeleted(chunk, failure)));
-  }
-
   /**
-   * Retries a failed deletion, because no new replica of the chunk can be created until it
-   * succeeds.
+   * Runs on the job's thread. What a crash leaves of the replica is not listed in the metadata, so
+   * it is dropped again.
    */
-  private void onDeleted(ChunkId chunk, Throwable failure) {
-    if (failure == null) {
-      inventory.transition(chunk, ReplicaLifecycle.ABSENT);
-      return;
-    }
-    context
-        .getLog()
-        .warn("Could not delete the dropped replica of {}: {}", chunk, failure.toString());
-    context.scheduleOnce(
-        DELETE_RETRY_DELAY, context.getSelf(), new Step(() -> deleteDropped(chunk)));
+  private Step delete(Dropped replica, ActorRef<ReplicaHost.Command> host) {
+    ActorSystem<?> system = node.system();
+    // No timeout, because a deletion that is still running must not meet a new replica.
+    node.store()
+        .erase(system, replica.persistenceId(), replica.isTable())
+        .thenCompose(done -> node.deleteLeftovers(system, replica.chunk(), replica.persistenceId()))
+        .toCompletableFuture()
+        .join();
+    host.tell(new Task(() -> inventory.transition(replica.chunk(), ReplicaLifecycle.ABSENT)));
+    return Step.DONE;
   }
 
   /** Starts a quarantine after several recoveries found corruption. The replica keeps retrying. */
@@ -569,7 +557,7 @@ final class LocalReplicas {
     context.pipeToSelf(
         FileJournal.release(system, id)
             .thenApply(bytes -> EventReader.existsIn(FileJournal.directory(system).resolve(id))),
-        (hasFile, failure) -> new Step(() -> onClosed(chunk, failure != null || hasFile)));
+        (hasFile, failure) -> new Task(() -> onClosed(chunk, failure != null || hasFile)));
   }
 
   /** As at a start, a directory without a data file is no replica, and keeps its blobs. */
@@ -606,7 +594,7 @@ final class LocalReplicas {
   private void recreate(ChunkInfo info) {
     context.pipeToSelf(
         node.recreateFile(info, persistenceIdOf(info.id())),
-        (done, failure) -> new Step(() -> onRecreated(info, failure)));
+        (done, failure) -> new Task(() -> onRecreated(info, failure)));
   }
 
   /** Without a file, the replica must not resume: it would be empty, and lose its blobs. */
@@ -617,7 +605,7 @@ final class LocalReplicas {
       context
           .getLog()
           .error("Could not recreate the file of {}: {}", info.id(), failure.toString());
-      context.scheduleOnce(RESTART_DELAY, context.getSelf(), new Step(() -> recreate(info)));
+      context.scheduleOnce(RESTART_DELAY, context.getSelf(), new Task(() -> recreate(info)));
     }
   }
 
@@ -630,7 +618,7 @@ final class LocalReplicas {
         node.eraseRolledBack(system, chunk, id)
             .thenCompose(
                 done -> node.store().acceptLoss(system, id, isTable, quarantineName(chunk), state)),
-        (done, failure) -> new Step(() -> onLossAccepted(chunk, failure)));
+        (done, failure) -> new Task(() -> onLossAccepted(chunk, failure)));
   }
 
   private void onLossAccepted(ChunkId chunk, Throwable failure) {
@@ -676,7 +664,7 @@ final class LocalReplicas {
                   return null;
                 })
             .thenCompose(done -> FileJournal.quarantine(system, id, name, SealedIndexStore.FILES)),
-        (done, failure) -> new Step(() -> onRenamed(chunk, name, isRolledBack, failure)));
+        (done, failure) -> new Task(() -> onRenamed(chunk, name, isRolledBack, failure)));
   }
 
   private void onRenamed(ChunkId chunk, String name, boolean isRolledBack, Throwable failure) {

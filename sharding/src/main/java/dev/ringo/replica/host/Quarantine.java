@@ -125,7 +125,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
       } else if (state.get().status() == ChunkState.Status.UNCLEAN
           && state.get().nodes().contains(self)
           && health.hasLostEvents(chunk)) {
-        host.tell(new ReplicaHost.Step(acceptLoss));
+        host.tell(new ReplicaHost.Task(acceptLoss));
         return Behaviors.stopped();
       } else if (++polls == 2) {
         getContext()

@@ -44,7 +44,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           Reopen,
           ForReplica,
           QuarantineReplica,
-          Step {}
+          Task {}
 
   /** Asks for this node's replica of a chunk. One that cannot be read yet causes no reply. */
   public record FindReplica(ChunkId chunk, ActorRef<FindReplicaReply> replyTo) implements Command {}
@@ -175,12 +175,12 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       implements ControlMessage {}
 
   /** A task for the host's thread. */
-  record Step(Runnable step) implements Command {
+  record Task(Runnable action) implements Command {
 
     /** Returns an actor whose messages are handled on the host's thread. */
     static <M> ActorRef<M> onMessage(
         ActorContext<Command> context, Class<M> type, Consumer<M> step) {
-      return context.messageAdapter(type, message -> new Step(() -> step.accept(message)));
+      return context.messageAdapter(type, message -> new Task(() -> step.accept(message)));
     }
   }
 
@@ -196,7 +196,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     claims =
         new ReplicaClaims(
             context,
-            step -> self.tell(new Step(step)),
+            step -> self.tell(new Task(step)),
             node.store(),
             node.published(),
             node.metadata(),
@@ -215,7 +215,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
             node.active(),
             owned,
             node.health());
-    node.metadata().subscribe(chunk -> self.tell(new Step(() -> onStateChanged(chunk))));
+    node.metadata().subscribe(chunk -> self.tell(new Task(() -> onStateChanged(chunk))));
     replicas.startAll();
   }
 
@@ -247,7 +247,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
         .onMessage(QuarantineReplica.class, handler(it -> replicas.quarantine(it.chunk())))
-        .onMessage(Step.class, handler(message -> message.step().run()))
+        .onMessage(Task.class, handler(message -> message.action().run()))
         .build();
   }
 
