@@ -42,6 +42,12 @@ public record Advice(String works, String todo, String command, String page) {
           "./ringo jobs",
           "operations/jobs");
 
+  static final Advice SPACE_FOR_FRAGMENTS =
+      new Advice(
+          "Free up space on the nearly full nodes, or add nodes. They get fragments again after a delay, which is longer if they were often full.",
+          "./ringo ring",
+          "operations/disk-full");
+
   static final Advice REPLACE_DISK =
       new Advice(
           "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",

@@ -68,20 +68,33 @@ public record Outage(
    *
    * @param hasAbsentReplica whether an incomplete chunk has a replica on a node that is gone
    * @param shortage what the cluster lacks to place all fragments of an incomplete chunk
+   * @param nearlyFull the nodes that would end the shortage if they had space; empty if they would
+   *     not
    */
-  public record Causes(boolean hasAbsentReplica, Optional<String> shortage) {
+  public record Causes(
+      boolean hasAbsentReplica, Optional<String> shortage, List<NodeName> nearlyFull) {
 
-    public static final Causes NONE = new Causes(false, Optional.empty());
+    public static final Causes NONE = new Causes(false, Optional.empty(), List.of());
 
     private static Causes of(ChunkAvailability.Totals chunks, ClusterImage image, Ring ring) {
-      return new Causes(
+      boolean hasAbsentReplica =
           chunks.weak().stream()
               .flatMap(it -> it.stores().stream())
-              .anyMatch(store -> !ring.hosts().containsKey(store.node())),
-          chunks.weak().stream()
-              .filter(it -> it.k() > 1)
-              .flatMap(it -> CodingReports.shortage(it.k(), placesFor(it, ring), image).stream())
-              .findFirst());
+              .anyMatch(store -> !ring.hosts().containsKey(store.node()));
+      for (Placement chunk : chunks.weak()) {
+        Optional<String> shortage =
+            chunk.k() > 1
+                ? CodingReports.shortage(chunk.k(), placesFor(chunk, ring), image)
+                : Optional.empty();
+        if (shortage.isPresent()) {
+          boolean lacksOnlySpace =
+              CodingReports.shortage(chunk.k(), ring.nodes().stream(), image).isEmpty();
+          Stream<NodeId> full =
+              ring.nodes().stream().filter(it -> lacksOnlySpace && ring.isFull(it));
+          return new Causes(hasAbsentReplica, shortage, full.map(image::nameOf).toList());
+        }
+      }
+      return new Causes(hasAbsentReplica, Optional.empty(), List.of());
     }
 
     /** A full node gets no new fragment, but keeps the one that it has. */

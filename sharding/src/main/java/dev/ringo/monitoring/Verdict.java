@@ -265,8 +265,13 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           ": %s nodes are required, and there %s."
               .formatted(health.targetReplicas(), are(health.nodes()));
     } else if (causes.shortage().isPresent()) {
-      advice = Advice.morePlaces(health);
-      detail = ", and a fragment has no place: " + causes.shortage().get() + ".";
+      boolean lacksSpace = !causes.nearlyFull().isEmpty();
+      advice = lacksSpace ? Advice.SPACE_FOR_FRAGMENTS : Advice.morePlaces(health);
+      detail =
+          ", and a fragment has no place: "
+              + causes.shortage().get()
+              + "."
+              + (lacksSpace ? " Nearly full: " + names(causes.nearlyFull()) : "");
     } else if (isStalled(health)) {
       advice = health.damaged() > 0 ? Advice.SCRUB : Advice.UNBLOCK;
       detail = ", and the rebuild has stalled.";

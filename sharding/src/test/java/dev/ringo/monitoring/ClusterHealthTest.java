@@ -551,7 +551,7 @@ final class ClusterHealthTest {
   }
 
   private static ClusterHealth offline(long undecodable, List<String> awaited, String... missing) {
-    Outage.Causes causes = new Outage.Causes(!awaited.isEmpty(), Optional.empty());
+    Outage.Causes causes = new Outage.Causes(!awaited.isEmpty(), Optional.empty(), List.of());
     return because(
         causes, undecodable, chunks(2, 0, 1, 1), List.of(IDLE, IDLE, IDLE), awaited, missing);
   }
@@ -562,7 +562,9 @@ final class ClusterHealthTest {
     assertThat(incomplete(Outage.Causes.NONE, IDLE, UNRELATED).advice()).contains(Advice.WAIT);
     assertThat(incomplete(Outage.Causes.NONE, stalled, UNRELATED).advice())
         .contains(Advice.UNBLOCK);
-    assertThat(incomplete(new Outage.Causes(true, Optional.empty()), stalled, GONE).advice())
+    assertThat(
+            incomplete(new Outage.Causes(true, Optional.empty(), List.of()), stalled, GONE)
+                .advice())
         .map(Advice::page)
         .contains("operations/replace-a-machine");
 
@@ -586,7 +588,7 @@ final class ClusterHealthTest {
 
   @Test
   void aFragmentWithoutAPlaceIsNamedInsteadOfAWaitOrAStall() {
-    Outage.Causes causes = new Outage.Causes(false, Optional.of("zone b has 1"));
+    Outage.Causes causes = new Outage.Causes(false, Optional.of("zone b has 1"), List.of());
     for (Activity activity : Activity.values()) {
       ClusterHealth health = incomplete(causes, copying(activity, 0));
       says(
@@ -595,6 +597,11 @@ final class ClusterHealthTest {
           "1 chunk is under-replicated, and a fragment has no place: zone b has 1.");
       assertThat(health.advice().orElseThrow().todo()).startsWith("Add a node in a zone");
     }
+    NodeName full = member(1, true, Optional.empty()).node();
+    ClusterHealth health =
+        incomplete(new Outage.Causes(false, causes.shortage(), List.of(full)), IDLE);
+    assertThat(health.summary()).endsWith("Nearly full: " + full + ".");
+    assertThat(health.advice()).contains(Advice.SPACE_FOR_FRAGMENTS);
   }
 
   private static String works(ClusterHealth health) {

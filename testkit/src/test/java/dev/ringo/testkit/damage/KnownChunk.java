@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.testkit.damage.Harm.Part;
 import dev.ringo.testkit.damage.Harm.Target;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.InflaterInputStream;
 
 /**
  * The first chunk of a bucket, or the only partition of a table, with known values. It judges its
@@ -34,6 +39,7 @@ final class KnownChunk {
 
   private static final int REPLICAS = 3;
   private static final int SLOTS = 5;
+  private static final int FRAME_HEADER = 36;
 
   private final Target target;
   private final Part harmed;
@@ -212,11 +218,30 @@ final class KnownChunk {
    */
   private boolean isRestored(Path replica) throws IOException {
     if (harmed == Part.HEADS) {
-      return values.keySet().stream().allMatch(read(replica.resolve("heads"))::contains);
+      return values.keySet().stream().allMatch(headsIn(replica)::contains);
     }
     long length = replica.resolve("index").toFile().length();
     return harmed != Part.INDEX
         || (length > 0 && find(Part.INDEX).stream().allMatch(it -> it.toFile().length() <= length));
+  }
+
+  /** Inflates the whole frames of a replica's heads, as {@code disk-format.md} describes them. */
+  private static String headsIn(Path replica) throws IOException {
+    byte[] bytes = read(replica.resolve("heads")).getBytes(ISO_8859_1);
+    ByteBuffer frames = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    StringBuilder heads = new StringBuilder();
+    for (int at = 0; at + FRAME_HEADER <= bytes.length; ) {
+      int length = frames.getInt(at + FRAME_HEADER - Integer.BYTES);
+      int start = at + FRAME_HEADER + 3 * Long.BYTES + Integer.BYTES;
+      at += FRAME_HEADER + length + Integer.BYTES;
+      if (at <= bytes.length) {
+        try (InputStream in =
+            new InflaterInputStream(new ByteArrayInputStream(bytes, start, at - start))) {
+          heads.append(new String(in.readAllBytes(), ISO_8859_1));
+        }
+      }
+    }
+    return heads.toString();
   }
 
   /** Gets all values, and puts and gets a new one. */
