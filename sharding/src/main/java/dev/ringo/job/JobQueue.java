@@ -27,7 +27,8 @@ import java.util.function.LongSupplier;
  * </pre>
  *
  * <p>A failed item is remembered with its cause until it succeeds or is removed. Its backoff
- * doubles from a second to a minute, and for expensive attempts up to an hour.
+ * doubles from a second to a minute. After an expensive attempt it starts at that attempt's
+ * duration, and doubles up to an hour.
  */
 public final class JobQueue<K> {
   private static final long MIN_BACKOFF = Duration.ofSeconds(1).toNanos();
@@ -178,8 +179,8 @@ public final class JobQueue<K> {
     inProgress = Optional.empty();
     long now = now();
     Failure before = failures.getOrDefault(item, new Failure(OMITTED, isBlocked, now, now, 0, 0));
-    long ceiling =
-        Math.max(MAX_CHEAP_BACKOFF, Math.min(MAX_BACKOFF, COST_FACTOR * (now - started)));
+    long cost = now - started;
+    long ceiling = Math.max(MAX_CHEAP_BACKOFF, Math.min(MAX_BACKOFF, COST_FACTOR * cost));
     Failure failure =
         new Failure(
             failures.size() < MAX_CAUSES || !before.cause().equals(OMITTED) ? cause : OMITTED,
@@ -188,7 +189,7 @@ public final class JobQueue<K> {
             now,
             // Waiting is no failed attempt, so one timeout after a long wait changes nothing.
             isBlocked ? 0 : before.attempts() + 1,
-            Math.min(ceiling, Math.max(MIN_BACKOFF, 2 * before.backoff())));
+            Math.min(ceiling, Math.max(Math.max(MIN_BACKOFF, cost), 2 * before.backoff())));
     failures.put(item, failure);
     schedule(item, now + (due.remove(item) ? MIN_BACKOFF : failure.backoff()));
     lastError =

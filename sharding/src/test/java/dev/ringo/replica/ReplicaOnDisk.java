@@ -89,11 +89,14 @@ public abstract class ReplicaOnDisk {
   public final FakeMetadata metadata = new FakeMetadata();
   private final Set<Map.Entry<ChunkId, ReplicaId>> created = new HashSet<>();
 
+  protected Jobs jobs;
+
   @BeforeEach
   public void start() {
     testKit = systemOn(directory, settings());
     Standalone node = Standalone.of(testKit.system());
     NodeReplicas replicas = node.published();
+    jobs = new Jobs(node.member().system());
     published = replicas;
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
     active = ConcurrentHashMap.newKeySet();
@@ -119,7 +122,7 @@ public abstract class ReplicaOnDisk {
                     values,
                     active,
                     metadata,
-                    new Jobs(node.member().system())),
+                    jobs),
                 Set.of(),
                 doubted));
   }

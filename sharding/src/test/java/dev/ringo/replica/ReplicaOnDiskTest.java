@@ -3,7 +3,6 @@ package dev.ringo.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
@@ -231,13 +230,11 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "1"));
     Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
     Files.createDirectories(obstacle.resolve("any"));
-    LoggingTestKit.warn("Could not delete the dropped replica")
-        .expect(
-            testKit.system(),
-            () -> {
-              host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
-              return null;
-            });
+    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
+    await(
+        () ->
+            jobs.statuses().stream()
+                .anyMatch(it -> it.name().equals("deletion") && it.failed() == 1));
     Files.delete(obstacle.resolve("any"));
     Files.delete(obstacle);
 

@@ -91,15 +91,20 @@ public final class OrphanBlobCleaner {
   }
 
   /** Whether a file has become old since the last comparison. */
-  private boolean isDue(Path directory, Instant now) throws IOException {
+  private boolean isDue(Path directory, Instant now) {
     Instant before = lastCompared.getOrDefault(directory, Instant.MIN);
-    for (Path file : BlobFiles.blobsIn(directory)) {
-      Instant due = lastUse(file).plus(GRACE_PERIOD);
-      if (!due.isAfter(now) && due.isAfter(before)) {
-        return true;
+    try {
+      for (Path file : BlobFiles.blobsIn(directory)) {
+        Instant due = lastUse(file).plus(GRACE_PERIOD);
+        if (!due.isAfter(now) && due.isAfter(before)) {
+          return true;
+        }
       }
+      return false;
+    } catch (IOException e) {
+      // Its cleanup meets the failure again, without holding up the other directories.
+      return true;
     }
-    return false;
   }
 
   /** Deletes the orphans in a chunk's directory, unless a quarantined replica may need them. */

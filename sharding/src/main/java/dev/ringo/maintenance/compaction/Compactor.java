@@ -163,12 +163,11 @@ public final class Compactor implements RequestingJob<CompactionTask> {
     // Neither the entries on other nodes nor a bucket's size raise an event.
     Set<DomainName> due = new HashSet<>(buckets.keySet());
     due.removeIf(name -> update(name).isEmpty());
-    if (System.nanoTime() - polledNanos >= rule.pollInterval().toNanos()) {
-      polledNanos = System.nanoTime();
-    } else {
-      due.removeIf(name -> !ruleOf(name).isUrgent());
-    }
+    long now = System.nanoTime();
+    boolean pollsAll = now - polledNanos >= rule.pollInterval().toNanos();
+    due.removeIf(name -> !pollsAll && !ruleOf(name).isUrgent());
     poll(due);
+    polledNanos = pollsAll ? now : polledNanos;
     return Step.after(urgentRule.pollInterval());
   }
 

@@ -44,6 +44,7 @@ final class RootChain {
   private final long creation;
   private final String created;
   private final long deadline;
+  private volatile boolean hasAdded;
 
   /**
    * @param deadline the {@link System#nanoTime} at which the request times out
@@ -80,6 +81,11 @@ final class RootChain {
                         .create(remaining())
                         .thenCompose(any -> firstMissing(startOfChain(chunk), chunk, 1))
                         .thenCompose(first -> extend(first, chunk)));
+  }
+
+  /** Whether this request has recorded a root, even if it has failed since. */
+  boolean hasAdded() {
+    return hasAdded;
   }
 
   /** Returns the hash to which a chunk is chained; see {@link #rootOf}. */
@@ -220,7 +226,13 @@ final class RootChain {
     ChunkRoot root = proven.get().root(chunk, head.get());
     return roots
         .add(created, root, remaining())
-        .thenApply(isAdded -> isAdded ? Optional.of(root) : Optional.empty());
+        .thenApply(
+            isAdded -> {
+              if (isAdded) {
+                hasAdded = true;
+              }
+              return Optional.of(root).filter(any -> isAdded);
+            });
   }
 
   private CompletionStage<Optional<ChunkRoot>> find(long chunk) {

@@ -8,6 +8,7 @@ import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
+import dev.ringo.proof.ChunkRoot;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -215,11 +216,20 @@ public final class RootRecorder implements RequestingJob<RootRecorder.Task> {
   /** Records the roots up to a domain's last pending chunk. */
   private Step extend(DomainName domain) {
     Optional<ChunkInfo> last = pending.lastOf(domain).filter(it -> !catalog.isRemoved(it));
-    if (last.isPresent() && await(chainOf(last.get()).rootOf(last.get().number())).isEmpty()) {
-      return Step.blocked(
-          "a chunk up to "
-              + last.get().number()
-              + " cannot be hashed: its replicas are absent or damaged");
+    if (last.isPresent()) {
+      RootChain chain = chainOf(last.get());
+      CompletionStage<Optional<ChunkRoot>> root = chain.rootOf(last.get().number());
+      // A long chain takes several timeouts.
+      if (await(
+          root.handle(
+              (found, failure) -> (failure != null || found.isEmpty()) && chain.hasAdded()))) {
+        return Step.MORE;
+      } else if (await(root).isEmpty()) {
+        return Step.blocked(
+            "a chunk up to "
+                + last.get().number()
+                + " cannot be hashed: its replicas are absent or damaged");
+      }
     }
     pending.complete(domain);
     return Step.DONE;

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -45,7 +46,7 @@ final class DropCheck implements Job<ChunkId> {
   /** Further requests are ignored. Owners repeat them when the node reports its replicas. */
   private static final int MAX_PENDING = 1024;
 
-  private record Request(Remaining remaining, BooleanSupplier isAllowed) {}
+  private record Request(Remaining remaining, BooleanSupplier isAllowed, Runnable onIntact) {}
 
   private final MetadataLog log;
   private final NodeRpc rpc;
@@ -54,11 +55,11 @@ final class DropCheck implements Job<ChunkId> {
   private final Optional<LocalBlobs> blobs;
   private final Map<ChunkId, PublishedReplica> published;
 
-  /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
-  private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
-
   /** The latest requests, until their checks pass or their replicas are no longer to be dropped. */
   private final Map<ChunkId, Request> requests = new ConcurrentHashMap<>();
+
+  /** The chunks whose latest requests have not been checked yet. */
+  private final Set<ChunkId> fresh = ConcurrentHashMap.newKeySet();
 
   private final JobQueue<ChunkId> queue = new JobQueue<>();
 
@@ -119,9 +120,9 @@ final class DropCheck implements Job<ChunkId> {
 
   /** Queues a check. Calls {@code onIntact}, on any thread, if its first attempt passes. */
   void request(ChunkId chunk, Remaining remaining, BooleanSupplier isAllowed, Runnable onIntact) {
-    if (pending.size() < MAX_PENDING || pending.containsKey(chunk)) {
-      requests.put(chunk, new Request(remaining, isAllowed));
-      pending.put(chunk, onIntact);
+    if (fresh.size() < MAX_PENDING || fresh.contains(chunk)) {
+      requests.put(chunk, new Request(remaining, isAllowed, onIntact));
+      fresh.add(chunk);
       queue.add(chunk);
     }
   }
@@ -132,26 +133,23 @@ final class DropCheck implements Job<ChunkId> {
    */
   @Override
   public Step step(ChunkId chunk) {
-    boolean isRetry = !pending.containsKey(chunk);
+    boolean isFresh = fresh.remove(chunk);
     Request request = requests.get(chunk);
     PublishedReplica replica = published.get(chunk);
-    try {
-      if (request != null && replica != null && request.isAllowed().getAsBoolean()) {
-        if (!isReplacedWithoutHoles(replica, request.remaining())
-            && !isIntactElsewhere(replica, request.remaining())) {
-          return Step.blocked("the other replicas cannot provide all of its values");
-        } else if (!isRetry) {
-          requests.remove(chunk);
-          pending.get(chunk).run();
-        }
+    if (request != null && replica != null && request.isAllowed().getAsBoolean()) {
+      if (!isReplacedWithoutHoles(replica, request.remaining())
+          && !isIntactElsewhere(replica, request.remaining())) {
+        return Step.blocked("the other replicas cannot provide all of its values");
       }
-      requests.remove(chunk, request);
-      return Step.DONE;
-    } finally {
-      if (!isRetry) {
-        pending.remove(chunk);
+      // A check may outlast the owner that asked first, and its epoch.
+      Request latest = requests.get(chunk);
+      if (isFresh && latest.remaining().equals(request.remaining())) {
+        request = latest;
+        latest.onIntact().run();
       }
     }
+    requests.remove(chunk, request);
+    return Step.DONE;
   }
 
   private boolean isIntactElsewhere(PublishedReplica replica, Remaining remaining) {

@@ -42,7 +42,7 @@ public final class NodeKeyIndex implements SealedKeyIndex, Job<NodeKeyIndex.Task
   private static final long STOP_TIMEOUT_SECONDS = 10;
 
   /** The time that a replica gets to reload, or to delete its files, before they are checked. */
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
+  static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
   /** The items of the job. Each has its own backoff, so that no failure delays a purge. */
   enum Task {

@@ -127,7 +127,7 @@ final class ReplicaIndexer {
    * @throws IOException if one could not be read since the last call
    */
   Step retry() throws IOException {
-    unresolved.removeIf(chunk -> !coverage.refresh(chunk));
+    boolean hasAdvanced = unresolved.removeIf(chunk -> !coverage.refresh(chunk)) || hasWork();
     Optional<String> failure =
         unresolved.stream().filter(failed::containsKey).map(failed::get).findFirst();
     failed.clear();
@@ -146,6 +146,9 @@ final class ReplicaIndexer {
     obsolete.stream().filter(chunk -> !coverage.refresh(chunk)).forEach(unresolved::remove);
     if (failure.isPresent()) {
       throw new IOException(failure.get());
+    } else if (!unresolved.isEmpty() && (hasAdvanced || !obsolete.isEmpty())) {
+      // The rest may only be waiting for its turn to be indexed or deleted.
+      return Step.after(NodeKeyIndex.SETTLE_TIME);
     }
     return unresolved.isEmpty()
         ? Step.DONE
