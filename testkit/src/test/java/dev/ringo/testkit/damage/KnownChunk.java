@@ -40,6 +40,8 @@ final class KnownChunk {
   private static final int REPLICAS = 3;
   private static final int SLOTS = 5;
   private static final int FRAME_HEADER = 36;
+  private static final int FRAME_START = 0x47da66b5;
+  private static final int FRAME_END = 0xacc50f5d;
 
   private final Target target;
   private final Part harmed;
@@ -230,13 +232,16 @@ final class KnownChunk {
     byte[] bytes = read(replica.resolve("heads")).getBytes(ISO_8859_1);
     ByteBuffer frames = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     StringBuilder heads = new StringBuilder();
-    for (int at = 0; at + FRAME_HEADER <= bytes.length; ) {
-      int length = frames.getInt(at + FRAME_HEADER - Integer.BYTES);
-      int start = at + FRAME_HEADER + 3 * Long.BYTES + Integer.BYTES;
-      at += FRAME_HEADER + length + Integer.BYTES;
-      if (at <= bytes.length) {
+    // A frame may begin anywhere, because new ones follow a truncated one.
+    for (int at = 0; at + FRAME_HEADER <= bytes.length; at++) {
+      int end = at + FRAME_HEADER + frames.getInt(at + FRAME_HEADER - Integer.BYTES);
+      if (frames.getInt(at) == FRAME_START
+          && end > at
+          && end + Integer.BYTES <= bytes.length
+          && frames.getInt(end) == FRAME_END) {
+        int start = at + FRAME_HEADER + 3 * Long.BYTES + Integer.BYTES;
         try (InputStream in =
-            new InflaterInputStream(new ByteArrayInputStream(bytes, start, at - start))) {
+            new InflaterInputStream(new ByteArrayInputStream(bytes, start, end - start))) {
           heads.append(new String(in.readAllBytes(), ISO_8859_1));
         }
       }
