@@ -11,6 +11,7 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.EventReader.State;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Trailer;
+import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessMode;
@@ -285,7 +286,8 @@ public final class FileJournal extends AsyncWriteJournal {
     } else if (data.isRolledBack()) {
       return Optional.of(data.path() + " is shorter or older than it was");
     }
-    long deletedTo = data.deletedTo();
+    // A rewritten file of a domain has a deletion too, but its later events are complete.
+    long deletedTo = persistenceId.startsWith(ChunkId.TABLE_PREFIX) ? data.deletedTo() : 0;
     return deletedTo > 0
             && FileSnapshots.stored(directory).stream()
                 .noneMatch(it -> it.sequenceNumber() >= deletedTo)

@@ -98,7 +98,8 @@ final class JobQueueTest {
   @Test
   void theBackoffOfExpensiveAttemptsGrowsWithTheirCostToAnHour() {
     queue.add("a");
-    assertThat(failTimes(12, ofSeconds(5))).endsWith(256L, 300L, 300L, 300L);
+    assertThat(failTimes(8, ofSeconds(5)))
+        .containsExactly(5L, 10L, 20L, 40L, 80L, 160L, 300L, 300L);
     assertThat(failTimes(5, ofMinutes(10))).endsWith(2400L, 3600L, 3600L);
   }
 

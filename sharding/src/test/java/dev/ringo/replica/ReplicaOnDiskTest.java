@@ -231,10 +231,12 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
     Files.createDirectories(obstacle.resolve("any"));
     host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
-    await(
-        () ->
-            jobs.statuses().stream()
-                .anyMatch(it -> it.name().equals("deletion") && it.failed() == 1));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () ->
+                jobs.statuses().stream()
+                    .anyMatch(it -> it.name().equals("deletion") && it.failed() == 1));
     Files.delete(obstacle.resolve("any"));
     Files.delete(obstacle);
 

@@ -320,7 +320,15 @@ final class CompactionTest {
   void aLedgerThatCannotBeSavedIsReportedAndStopsNoCompaction() throws IOException {
     Bucket bucket = create("unsaved");
     Path ledger = ledgerOf(bucket, 0);
-    Files.createDirectories(ledger.resolve("obstacle"));
+    // The node may save the ledger at any time.
+    Awaitility.await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              Files.deleteIfExists(ledger);
+              return Files.createDirectories(ledger.resolve("obstacle"));
+            },
+            Files::exists);
     put(bucket, "dead", BLOB_BYTES);
     delete(bucket, "dead");
     eventually(() -> assertBlobs(bucket, 0));

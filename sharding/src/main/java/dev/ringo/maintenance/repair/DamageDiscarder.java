@@ -74,8 +74,7 @@ final class DamageDiscarder implements Job<ChunkId> {
     }
     Optional<PublishedReplica> closed = context.replicaOf(chunk).filter(PublishedReplica::isClosed);
     if (closed.isEmpty() && System.nanoTime() - request.sealDeadlineNanos() < 0) {
-      context.local().requestSeal(chunk);
-      return Step.blocked("its chunk has not been sealed yet");
+      return context.awaitSeal(chunk);
     }
     try {
       discard(closed.orElseThrow(() -> new IOException("its chunk was not sealed in time")));

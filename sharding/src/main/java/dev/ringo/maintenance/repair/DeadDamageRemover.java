@@ -93,6 +93,9 @@ final class DeadDamageRemover implements Job<ChunkId> {
     Duration share =
         Duration.ofNanos(System.nanoTime() - start).multipliedBy((long) IDLE_FACTOR * live.size());
     if (!entries.erased().isEmpty() || !entries.dead().isEmpty()) {
+      if (!replica.get().isClosed()) {
+        return context.awaitSeal(chunk);
+      }
       remove(entries);
     }
     return Step.after(Collections.max(List.of(MIN_INTERVAL, share)));
@@ -121,10 +124,7 @@ final class DeadDamageRemover implements Job<ChunkId> {
 
   private void remove(UnfoundEntries entries) throws IOException {
     PublishedReplica replica = entries.replica();
-    if (!replica.isClosed()) {
-      context.local().requestSeal(replica.info().id());
-      return;
-    }
+
     BitSet removed = (BitSet) entries.erased().clone();
     if (!entries.dead().isEmpty() && deadValues.mayRemove(replica.info())) {
       removed.or(entries.dead());

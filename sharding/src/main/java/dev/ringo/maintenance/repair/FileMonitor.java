@@ -8,7 +8,6 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,12 +85,12 @@ final class FileMonitor implements Job<String> {
     try {
       files.verify(replica.info().id());
       return !files.lacksBlob(replica);
-    } catch (IOException e) {
-      // The scrub meets this failure again, and reports it.
-      return false;
-    } catch (DamagedEntryException | UncheckedIOException e) {
+    } catch (DamagedEntryException e) {
       // The read has reported any damage for repair, and a reload is no damage.
       return true;
+    } catch (IOException | RuntimeException e) {
+      // The scrub meets this failure again, and reports it.
+      return false;
     }
   }
 }

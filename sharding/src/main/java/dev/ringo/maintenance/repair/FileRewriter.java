@@ -42,8 +42,7 @@ record FileRewriter(RepairContext context) implements Job<ChunkId> {
       // heads.
       return Step.blocked("it is the last copy, and a rewrite could lose more of it");
     } else if (!replica.isClosed()) {
-      context.local().requestSeal(chunk);
-      return Step.blocked("its chunk has not been sealed yet");
+      return context.awaitSeal(chunk);
     }
     context.rewrite(replica, index -> context.fetch(replica, index));
     return Step.DONE;

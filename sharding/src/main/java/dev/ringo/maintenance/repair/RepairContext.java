@@ -78,6 +78,14 @@ record RepairContext(
         .orElse(chunk.toString());
   }
 
+  /** Has a chunk sealed, as only a closed replica can be rewritten. Its closing wakes the job. */
+  Step awaitSeal(ChunkId chunk) {
+    if (!local().isSealRequested(chunk)) {
+      local().requestSeal(chunk);
+    }
+    return Step.blocked("its chunk has not been sealed yet");
+  }
+
   /** Returns the other replicas of a chunk that this node can reach. */
   Set<ReplicaId> peersOf(PublishedReplica replica) {
     return replica.reachablePeers(catalog.states(), view.membership());

@@ -44,6 +44,9 @@ final class ScrubJobs {
   /** The item that chooses the next replica by the schedule. All other items are chunks. */
   private static final Optional<ChunkId> SCHEDULE = Optional.empty();
 
+  private static final Step UNLOADED = Step.blocked("its replica has not been loaded");
+  private static final Step LOST = Step.blocked("its replica is lost, and has not been replaced");
+
   private final RepairContext context;
   private final LocalReplicaInventory local;
   private final StoreHealth health;
@@ -176,7 +179,10 @@ final class ScrubJobs {
       boolean hasEnded = true;
       try {
         Step step = scrub(chunk, false, scrubs::onProgress);
-        hasEnded = !step.equals(Step.UNFINISHED) && !isLoading(chunk);
+        hasEnded =
+            step.equals(Step.DONE)
+                || step.equals(LOST)
+                || (step.equals(UNLOADED) && health.cannotRecover(chunk));
         return step.equals(Step.DONE) && tables.contains(chunk) ? Step.after(tablePeriod()) : step;
       } finally {
         if (hasEnded) {
@@ -197,20 +203,12 @@ final class ScrubJobs {
     }
   }
 
-  private boolean isLoading(ChunkId chunk) {
-    return local.replicaOf(chunk).isEmpty()
-        && health.mayHaveReplica(chunk)
-        && !health.cannotRecover(chunk);
-  }
-
   private Step schedule() throws IOException {
     Optional<ChunkId> due = log.due(it -> !scrubs.hasFailed(Optional.of(it)), lastScrubbed, now());
     due.ifPresent(this::request);
     scrubs.addAfter(SCHEDULE, due.isPresent() ? Duration.ZERO : log.spacing().plusSeconds(1));
     // A restart forgets all damage, so the damaged replicas are saved as due.
-    Set<ChunkId> damaged = findings.damagedChunks();
-    damaged.addAll(health.unverified());
-    log.save(damaged);
+    log.save(findings.damagedChunks());
     return Step.DONE;
   }
 
@@ -246,13 +244,12 @@ final class ScrubJobs {
   private void setUnverified(ChunkId chunk, boolean isUnverified) {
     if (health.setUnverified(chunk, isUnverified)) {
       local.changed(chunk);
-      scrubs.add(SCHEDULE);
     }
   }
 
   private Step onAbsent(ChunkId chunk) {
     if (health.mayHaveReplica(chunk)) {
-      return Step.blocked("its replica has not been loaded");
+      return UNLOADED;
     }
     NodeId self = context.view().ownNode().orElseThrow();
     if (health.isUnverified(chunk)
@@ -262,7 +259,7 @@ final class ScrubJobs {
             .find(chunk)
             .filter(it -> it.nodes().contains(self))
             .isPresent()) {
-      return Step.blocked("its replica is lost, and has not been replaced");
+      return LOST;
     }
     tables.remove(chunk);
     log.forget(chunk);
@@ -281,8 +278,9 @@ final class ScrubJobs {
       findings.setSpans(result.get().replica(), result.get().spans());
       findings.setBlobs(chunk, result.get().blobs());
       log.done(chunk, now());
-      if (findings.damagedChunks().contains(chunk)) {
-        scrubs.add(SCHEDULE);
+      Set<ChunkId> damaged = findings.damagedChunks();
+      if (damaged.contains(chunk)) {
+        log.save(damaged);
       }
     }
     return result.isPresent();

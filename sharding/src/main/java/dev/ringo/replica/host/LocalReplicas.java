@@ -44,6 +44,7 @@ import java.util.function.Supplier;
 final class LocalReplicas {
 
   private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * Number of failed recoveries after which the events, rather than an index, are assumed to be
@@ -538,15 +539,24 @@ final class LocalReplicas {
     if (state(chunk).buffersMessages()) {
       // Its activation reads the files.
       activate(chunk);
-    } else if (state(chunk) == ReplicaLifecycle.QUARANTINE_STOPPING) {
-      context.stop(inventory.row(chunk).actor);
+
     } else if (!hasPublished(chunk)) {
       stopFor(Treatment.REOPEN, chunk);
     } else if (state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
-      // Unlike a stop from outside, this one waits for a write in flight.
-      tell(chunk, Replica.Reload.INSTANCE);
+      // A message lets a write in flight end first, but an actor that cannot recover never reads
+      // it.
+      ActorRef<Replica.Command> actor = inventory.row(chunk).actor;
+      actor.tell(Replica.Reload.INSTANCE);
+      context.scheduleOnce(
+          STOP_TIMEOUT, context.getSelf(), new Task(() -> stopIfRunning(chunk, actor)));
       inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
       inventory.row(chunk).treatment = Treatment.REOPEN;
+    }
+  }
+
+  private void stopIfRunning(ChunkId chunk, ActorRef<Replica.Command> actor) {
+    if (state(chunk).hasActor() && actor.equals(inventory.row(chunk).actor)) {
+      context.stop(actor);
     }
   }
 

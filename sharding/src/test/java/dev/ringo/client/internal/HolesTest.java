@@ -24,6 +24,7 @@ import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ValueResult;
 import dev.ringo.model.Version;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
@@ -36,8 +37,10 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +62,7 @@ final class HolesTest {
 
   @TempDir private Path root;
   private final List<NodeDirectory> nodes = new ArrayList<>();
-  private final LocalCluster cluster =
-      LocalCluster.start(0, 0, Map.of("ringo.value.inline-max", 4096));
+  private LocalCluster cluster = LocalCluster.start(0, 0, Map.of("ringo.value.inline-max", 4096));
 
   @AfterEach
   void stop() {
@@ -190,12 +192,7 @@ final class HolesTest {
     join();
     fill(1);
     if (isPassivated) {
-      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
-      ChunkId chunk = ChunkId.of(0, NAME);
-      local.requestSeal(chunk);
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> local.replicaOf(chunk).filter(it -> it.stored().isPassivated()).isPresent());
+      passivate();
     }
 
     Files.delete(data(0));
@@ -214,6 +211,41 @@ final class HolesTest {
                               .containsExactly(0, 1L));
             });
     assertThat(BlobFiles.blobsIn(data(0).getParent())).hasSize(1);
+  }
+
+  /** Regression: the second request to reopen it met an actor that could not recover. */
+  @Test
+  void theFileCheckHasATruncatedIdleReplicaRebuilt() throws Exception {
+    cluster.close();
+    cluster =
+        LocalCluster.start(
+            0, 0, Map.of("ringo.value.inline-max", 4096, "ringo.scrub.file-check-period", "1s"));
+    join();
+    join();
+    fill(2);
+    passivate();
+    long length = Files.size(data(0));
+    for (Path file : List.of(data(0).resolveSibling("heads"), data(0))) {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        channel.truncate(file.equals(data(0)) ? length / 2 : 0);
+      }
+    }
+
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> await(cluster.client(0).health(AWAIT_TIMEOUT)),
+            it -> it.quarantined() == 1 && it.state() == ClusterHealth.State.OK);
+    assertThat(data(0)).content(ISO_8859_1).contains("of last");
+  }
+
+  private void passivate() {
+    LocalReplicaInventory local = Services.of(cluster.system(0)).local();
+    ChunkId chunk = ChunkId.of(0, NAME);
+    local.requestSeal(chunk);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> local.replicaOf(chunk).filter(it -> it.stored().isPassivated()).isPresent());
   }
 
   private void join() throws IOException {
