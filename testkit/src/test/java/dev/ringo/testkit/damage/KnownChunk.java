@@ -170,7 +170,7 @@ final class KnownChunk {
       }
     }
     boolean isCoded = target == Target.CODED_CHUNK;
-    if (isCoded ? slots.size() == SLOTS && complete >= SLOTS : complete >= REPLICAS) {
+    if (isCoded ? (slots.size() == SLOTS && complete >= SLOTS) : complete >= REPLICAS) {
       return List.of();
     }
     faults.add(
