@@ -116,7 +116,10 @@ final class DiskSetupTest {
     assertThat(Files.readAllLines(units.resolve("ringo@.service")))
         .containsAll(
             Files.readAllLines(units.resolve("ringo.service")).stream()
-                .filter(line -> !line.matches("(#|Description=|ExecStart=).*"))
+                .filter(
+                    line ->
+                        !line.matches(
+                            "(#|Description=|ExecStart=|Environment=.RINGO_START_COMMAND=).*"))
                 .toList());
   }
 }
