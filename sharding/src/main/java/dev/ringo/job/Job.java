@@ -37,7 +37,8 @@ public interface Job<K> {
   }
 
   /**
-   * Returns the amount of work that is left. Any thread may call it, and it must take no lock.
+   * Returns the amount of work that is left. Any thread may call it, and it must take no lock. If
+   * it counts work outside the queue, the job is stalled when that does not change for long.
    *
    * @param queued the items that are due, in progress or failed
    */

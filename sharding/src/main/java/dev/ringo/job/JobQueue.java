@@ -63,6 +63,11 @@ public final class JobQueue<K> {
   private Optional<K> inProgress = Optional.empty();
   private long started;
   private long advanced;
+
+  /** The work that the job counts outside this queue, and since when that is unchanged. */
+  private long ownBacklog;
+
+  private long ownBacklogSince;
   private Optional<Instant> lastSuccess = Optional.empty();
   private Optional<Problem> lastError = Optional.empty();
 
@@ -110,6 +115,7 @@ public final class JobQueue<K> {
   /** Tells that a long step is advancing, so that it does not count as stalled. */
   public synchronized void onProgress() {
     advanced = now();
+    ownBacklogSince = advanced;
   }
 
   /** Retries all failed items at once, and starts their backoffs anew. */
@@ -152,6 +158,7 @@ public final class JobQueue<K> {
 
   /** Ends the step in progress. */
   synchronized void end(Step step, Job<K> job) {
+    sampleBacklog(job);
     if (step instanceof Step.Blocked blocked) {
       postpone(blocked.reason(), true, job);
       return;
@@ -166,6 +173,14 @@ public final class JobQueue<K> {
     lastSuccess = Optional.of(Instant.now());
     if (step instanceof Step.After after) {
       addAfter(item, after.delay());
+    }
+  }
+
+  private void sampleBacklog(Job<K> job) {
+    long backlog = job.backlog(0);
+    if (backlog == 0 || backlog != ownBacklog) {
+      ownBacklog = backlog;
+      ownBacklogSince = now();
     }
   }
 
@@ -219,6 +234,11 @@ public final class JobQueue<K> {
             problem(
                 describe(item, job), failed.getValue().cause, failed.getValue().first, settings));
       }
+    }
+    sampleBacklog(job);
+    if (worst.isHealthy() && now - ownBacklogSince >= settings.stalledAfter().toNanos()) {
+      worst = State.STALLED;
+      problems.add(problem("its backlog", "stays at " + ownBacklog, ownBacklogSince, settings));
     }
     long backlog = job.backlog(queued);
     State state = worst == State.IDLE && backlog > 0 ? State.WORKING : worst;

@@ -9,7 +9,9 @@ import dev.ringo.job.JobStatus.Problem;
 import dev.ringo.job.JobStatus.State;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -252,6 +254,45 @@ final class JobQueueTest {
     assertThat(delay()).isZero();
     assertThat(status().state()).isEqualTo(State.FAILING);
     assertThat(failTimes(2, Duration.ZERO)).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void aJobWhoseStepsSucceedIsStalledWhileItsOwnBacklogDoesNotChange() {
+    AtomicLong backlog = new AtomicLong(7);
+    Job<String> rebuild =
+        new Job<>() {
+          @Override
+          public Step step(String item) {
+            return Step.MORE;
+          }
+
+          @Override
+          public long backlog(long queued) {
+            return backlog.get();
+          }
+        };
+    queue.add("a");
+    List<State> states = new ArrayList<>();
+    for (long left : List.of(7L, 7L, 6L, 6L, 6L, 5L, 0L, 0L, 0L)) {
+      backlog.set(left);
+      begin();
+      queue.end(Step.MORE, rebuild);
+      states.add(queue.status("rebuild", rebuild, SETTINGS).state());
+      pass(ofHours(1));
+    }
+    assertThat(states.indexOf(State.STALLED))
+        .isEqualTo(4)
+        .isEqualTo(states.lastIndexOf(State.STALLED));
+  }
+
+  @Test
+  void anUnfinishedAttemptLetsOthersGoFirstAndKeepsItsFailure() {
+    queue.add("a");
+    fail(Duration.ZERO);
+    assertThat(end(Step.UNFINISHED)).isEqualTo("a");
+    queue.add("b");
+    assertThat(List.of(end(Step.UNFINISHED), end(Step.DONE))).containsExactly("a", "b");
+    assertThat(fail(Duration.ZERO)).isEqualTo(2);
   }
 
   @Test
