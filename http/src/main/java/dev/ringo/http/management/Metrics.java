@@ -236,7 +236,14 @@ public final class Metrics {
     jobGauge(
         "ringo_job_state",
         "0 idle, 1 working, 2 retrying, 3 stalled, 4 failing",
-        job -> job.state().ordinal());
+        job ->
+            switch (job.state()) {
+              case IDLE -> 0;
+              case WORKING -> 1;
+              case RETRYING -> 2;
+              case STALLED -> 3;
+              case FAILING -> 4;
+            });
     jobGauge("ringo_job_backlog", "Work that a job on this node has left", JobStatus::backlog);
     jobGauge(
         "ringo_job_failed_items",
