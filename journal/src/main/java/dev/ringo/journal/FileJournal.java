@@ -286,7 +286,7 @@ public final class FileJournal extends AsyncWriteJournal {
     } else if (data.isRolledBack()) {
       return Optional.of(data.path() + " is shorter or older than it was");
     }
-    // A rewritten file of a domain has a deletion too, but its later events are complete.
+    // Only tables need their snapshot: a domain's rewritten file holds all its events.
     long deletedTo = persistenceId.startsWith(ChunkId.TABLE_PREFIX) ? data.deletedTo() : 0;
     return deletedTo > 0
             && FileSnapshots.stored(directory).stream()

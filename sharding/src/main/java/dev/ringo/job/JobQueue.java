@@ -38,7 +38,7 @@ public final class JobQueue<K> {
   /** The backoff may grow to this multiple of an attempt's duration. */
   private static final int COST_FACTOR = 60;
 
-  /** With fewer attempts, the cause may have ended during a long backoff or timeout. */
+  /** The attempts before an item counts as failing. Fewer could report a cause that has ended. */
   private static final int PERSISTENT_ATTEMPTS = 3;
 
   /** With more failed items, the causes of further ones are omitted. */

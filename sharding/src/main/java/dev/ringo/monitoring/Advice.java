@@ -236,12 +236,12 @@ public record Advice(String works, String todo, String command, String page) {
           MOST_LOST);
     } else if (health.unavailable() > 0) {
       return new Advice(
-          "Bring back the disks with the other fragments. If you have only copies of their directories, salvage them together with those of the remaining nodes. Otherwise restore the bucket from a backup.",
+          "Bring back the disks with the other fragments. If you have only copies of their directories, salvage them together with those of the remaining nodes. Otherwise restore the bucket from a backup. After that, add nodes until all fragments have a place.",
           "./ringo salvage NODE_DIRECTORY...",
           "operations/erasure-coding");
     }
     return new Advice(
-        "If this persists, restore the affected domains and tables from a backup. If a single replica has only lost its file, 'ringo accept-loss' continues without it.",
+        "If this persists, restore the affected domains and tables from a backup. If a chunk has one replica by design, 'ringo accept-loss' gives up its values, so that the others can be used.",
         "./ringo domains",
         MOST_LOST);
   }

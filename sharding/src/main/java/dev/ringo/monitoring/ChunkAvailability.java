@@ -56,9 +56,10 @@ public record ChunkAvailability(
   /**
    * The offline chunks of the domain or table with a first chunk.
    *
+   * @param missing those of them that have no readable replica
    * @param undecodable those of them that are coded and have a replica, but too few fragments
    */
-  public record Offline(ChunkInfo first, long chunks, long undecodable) {}
+  public record Offline(ChunkInfo first, long chunks, long missing, long undecodable) {}
 
   /**
    * The condition of a chunk.
@@ -80,6 +81,7 @@ public record ChunkAvailability(
   private static final class Sums {
     final Map<Integer, Long> targets = new HashMap<>();
     final Map<DomainName, Long> offline = new HashMap<>();
+    final Map<DomainName, Long> withoutReplica = new HashMap<>();
     final Map<DomainName, Long> undecodable = new HashMap<>();
     final Map<StoreId, Long> awaited = new HashMap<>();
     final Map<Placement, Long> weak = new HashMap<>();
@@ -124,6 +126,7 @@ public record ChunkAvailability(
                       new Offline(
                           domains.find(name).orElseThrow().first(),
                           offline.get(name),
+                          withoutReplica.getOrDefault(name, 0L),
                           undecodable.getOrDefault(name, 0L)))
               .toList(),
           keysOf(awaited).sorted().toList(),
@@ -179,6 +182,12 @@ public record ChunkAvailability(
                 return condition.isOffline;
               })
           .forEach(sums::addOffline);
+      if (sums.missing > 0) {
+        sums.withoutReplica.putAll(counts.stateless());
+        counts
+            .count(it -> judge(it, Optional.empty()).survivors.isEmpty())
+            .forEach((name, chunks) -> sums.withoutReplica.merge(name, chunks, Long::sum));
+      }
       if (sums.unavailable > 0) {
         sums.undecodable.putAll(counts.count(it -> judge(it, Optional.empty()).isUndecodable));
       }
@@ -200,6 +209,9 @@ public record ChunkAvailability(
     sums.add(actual, 1);
     if (actual.isOffline != assumed.isOffline) {
       sums.addOffline(domain.name(), actual.isOffline ? 1 : -1);
+    }
+    if (actual.survivors.isEmpty() && !assumed.survivors.isEmpty()) {
+      sums.withoutReplica.merge(domain.name(), 1L, Long::sum);
     }
     if (actual.isUndecodable != assumed.isUndecodable) {
       sums.undecodable.merge(domain.name(), actual.isUndecodable ? 1L : -1L, Long::sum);

@@ -47,15 +47,17 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     }
     JobStatus job = unhealthy.get(0).job();
     String note =
-        "The job %s %s on %s%s. %s."
+        "The job %s %s on %s (%s).%s"
             .formatted(
                 job.name(),
                 job.state() == JobStatus.State.FAILING ? "keeps failing" : "has stalled",
                 unhealthy.get(0).node(),
+                job.problems().get(0),
                 unhealthy.size() > 1
-                    ? ", like " + count(unhealthy.size() - 1, "other job", "other jobs")
-                    : "",
-                job.problems().get(0));
+                    ? " "
+                        + count(unhealthy.size() - 1, "other job has", "other jobs have")
+                        + " problems too."
+                    : "");
     Optional<Advice> remedy =
         unhealthy.stream()
             .flatMap(

@@ -129,7 +129,7 @@ final class ChunkAvailabilityTest {
                 1,
                 1,
                 0,
-                List.of(new Offline(INFO, 1, 0)),
+                List.of(new Offline(INFO, 1, 0, 0)),
                 List.of(X.storeId()),
                 Set.of(placement())));
     Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
@@ -194,11 +194,12 @@ final class ChunkAvailabilityTest {
     assertThat(with(X, Y, Z, all.get(5)).totals(counts()).unavailable()).isZero();
     assertThat(with(X, Y, Z).totals(counts()).unavailable()).isOne();
     assertThat(with(X, Y, Z).acceptLoss(image, INFO.domain())).isEmpty();
-    assertThat(with(X, Y, Z).totals(counts()).offline()).containsExactly(new Offline(INFO, 1, 1));
+    assertThat(with(X, Y, Z).totals(counts()).offline())
+        .containsExactly(new Offline(INFO, 1, 0, 1));
     report(X, Kind.MISSING);
     assertThat(with(X, Y, Z, all.get(5)).totals(counts()).offline())
         .as("a running node has lost its fragments")
-        .containsExactly(new Offline(INFO, 1, 1));
+        .containsExactly(new Offline(INFO, 1, 0, 1));
 
     discrepancies.clear();
     Map<NodeId, String> hosts = Map.of(X.node(), "a", Y.node(), "b", Z.node(), "c");
@@ -223,7 +224,7 @@ final class ChunkAvailabilityTest {
     assertThat(with(Y).acceptLoss(image, INFO.domain())).isEmpty();
     apply(new DomainRecord.AddChunk(INFO.at(2)));
     assertThat(with(X).totals(counts()).missing()).isEqualTo(2);
-    assertThat(with(X).totals(counts()).offline()).containsExactly(new Offline(INFO, 2, 0));
+    assertThat(with(X).totals(counts()).offline()).containsExactly(new Offline(INFO, 2, 2, 0));
   }
 
   @ParameterizedTest

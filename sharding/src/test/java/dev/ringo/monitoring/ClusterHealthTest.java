@@ -532,6 +532,7 @@ final class ClusterHealthTest {
                 new ChunkAvailability.Offline(
                     new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1),
                     chunks.unavailable(),
+                    0,
                     undecodable)),
             awaited.stream()
                 .map(it -> new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), it, false))

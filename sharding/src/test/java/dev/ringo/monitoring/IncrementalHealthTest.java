@@ -212,7 +212,9 @@ final class IncrementalHealthTest {
                     Collectors.toMap(
                         Offline::first,
                         it -> it,
-                        (a, b) -> new Offline(a.first(), a.chunks() + b.chunks(), 0),
+                        (a, b) ->
+                            new Offline(
+                                a.first(), a.chunks() + b.chunks(), a.missing() + b.missing(), 0),
                         LinkedHashMap::new))
                 .values()),
         all.stream().flatMap(it -> it.awaited().stream()).distinct().sorted().toList(),
@@ -249,7 +251,7 @@ final class IncrementalHealthTest {
     }
     if (readable == 0) {
       return new Totals(
-          0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 0)), awaited, Set.of());
+          0, 0, 1, 0, 0, 0, List.of(new Offline(domain.first(), 1, 1, 0)), awaited, Set.of());
     }
     int target = domain.replicaCount();
     int incomplete = verified < Math.max(target, state.replicas().size()) ? 1 : 0;
@@ -264,7 +266,7 @@ final class IncrementalHealthTest {
             incomplete,
             1,
             lone,
-            List.of(new Offline(domain.first(), 1, 0)),
+            List.of(new Offline(domain.first(), 1, 0, 0)),
             awaited,
             weak);
   }

@@ -306,7 +306,10 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
             .map(
                 it ->
                     new HealthReply.OfflineChunks(
-                        it.first().domain().baseName().toString(), it.chunks(), it.undecodable()))
+                        it.first().domain().baseName().toString(),
+                        it.chunks(),
+                        it.missing(),
+                        it.undecodable()))
             .toList(),
         outage.awaitedNodes(),
         outage.forgotten(),

@@ -67,8 +67,10 @@ public record HealthReply(
       Optional<String> forgetVersion,
       Optional<Forecast> forget) {}
 
-  /** The offline chunks of a domain or table, and how many of them have too few fragments. */
-  public record OfflineChunks(String name, long chunks, long undecodable) {}
+  /**
+   * The offline chunks of a domain or table, and how many have no replica, or too few fragments.
+   */
+  public record OfflineChunks(String name, long chunks, long missing, long undecodable) {}
 
   /** The nodes that can be forgotten, and what that may lose. */
   public record Forecast(List<String> nodes, List<String> risks) {}

@@ -228,7 +228,7 @@ public final class RootRecorder implements RequestingJob<RootRecorder.Task> {
         return Step.blocked(
             "a chunk up to "
                 + last.get().number()
-                + " cannot be hashed: its replicas are absent or damaged");
+                + " has no root yet: another node is recording it, or no intact replica answers");
       }
     }
     pending.complete(domain);

@@ -130,8 +130,8 @@ final class DeadDamageRemover implements Job<ChunkId> {
       removed.or(entries.dead());
     }
     IrreparableDamage damage = new IrreparableDamage(context.view(), context.rpc(), replica);
-    // A placeholder needs its entry's hash. A blob's entry is intact, but a hole has lost it, and
-    // waits for a repair as long as one is possible.
+    // A placeholder needs the entry's hash, which a hole lacks. So replace a hole only once it is
+    // irreparable.
     if (removed.stream()
         .anyMatch(it -> !replica.stored().damage().has(it) || damage.isIrreparable(it))) {
       context.rewrite(replica, new Removal(entries, removed, damage));

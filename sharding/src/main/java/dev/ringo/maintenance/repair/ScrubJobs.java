@@ -289,7 +289,7 @@ final class ScrubJobs {
   private void scrubTable(ChunkId chunk) throws IOException {
     TableFileCheck.Result result = TableFileCheck.read(context.system(), chunk);
     resources.pause(result.bytes());
-    // The first reading may have met a compaction, and both a drop.
+    // Read twice, as a compaction can make one read fail. Ignore a replica dropped meanwhile.
     if (!result.isIntact()
         && !TableFileCheck.read(context.system(), chunk).isIntact()
         && local.replicaOf(chunk).isPresent()) {

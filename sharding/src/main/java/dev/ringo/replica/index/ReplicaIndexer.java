@@ -56,7 +56,7 @@ final class ReplicaIndexer {
   /** Why chunks could not be read. They are not read again before the next {@link #retry}. */
   private final Map<ChunkId, String> failed = new HashMap<>();
 
-  /** The chunks that had a replica without a source, or the reverse, and could not be indexed. */
+  /** The chunks whose index and replica disagree, until a retry succeeds. */
   private final Set<ChunkId> unresolved = new LinkedHashSet<>();
 
   private Optional<Build> build = Optional.empty();

@@ -83,7 +83,6 @@ final class DiskFullIT {
 
   /** The disk is a 200 MiB in-memory file system, filled by an unrelated file. */
   @Test
-  @Tag("nightly")
   void aNodeWithAFullDiskStartsReadOnlyAndAcceptsWritesOnceSpaceIsFreed() throws Exception {
     String directory = data.toString();
     assumeTrue(

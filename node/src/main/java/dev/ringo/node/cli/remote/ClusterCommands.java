@@ -375,6 +375,12 @@ public final class ClusterCommands {
 
   private static void printOffline(HealthReply.OfflineChunks offline) {
     System.out.println("  offline chunks: " + offline.chunks());
+    if (offline.missing() > 0) {
+      System.out.println(
+          "  of these, without any readable replica: "
+              + offline.missing()
+              + ". All their values stay unreadable, unless you salvage or restore them.");
+    }
     if (offline.undecodable() > 0) {
       System.out.println(
           "  of these, erasure-coded with too few fragments: "

@@ -213,6 +213,16 @@ public final class DomainsCommand {
       chunks.computeIfAbsent(line.id(), id -> Chunk.firstOf(line));
     }
     printChunks(chunks.values(), domains, json);
+    if (!json.isEnabled()) {
+      // The nodes list only the replicas that they have.
+      HealthReply health = gateway.get(Paths.HEALTH).as(HealthReply.class);
+      health.losses().offlineChunks().stream()
+          .filter(it -> it.missing() > 0)
+          .forEach(
+              it ->
+                  System.out.println(
+                      "chunks of " + it.name() + " without a readable replica: " + it.missing()));
+    }
     long ownersWithoutReplica = owners - chunks.values().stream().filter(Chunk::isOwned).count();
     if (!json.isEnabled() && ownersWithoutReplica > 0) {
       System.out.println(

@@ -58,7 +58,7 @@ public final class JobsCommand {
           job.backlog(),
           job.failed(),
           job.lastSuccess(),
-          job.lastError().map(error -> error.since() + " " + error.cause()));
+          job.lastError().map(error -> error.since() + " " + error.item() + ": " + error.cause()));
     }
     return table;
   }

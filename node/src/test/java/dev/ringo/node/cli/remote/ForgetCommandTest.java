@@ -43,11 +43,15 @@ final class ForgetCommandTest {
         FakeReplies.health(
             """
             {"unavailable_domains":["d"],"awaited_nodes":["lost@h"],
-             "offline_chunks":[{"name":"d","chunks":3,"undecodable":2}]}
+             "offline_chunks":[{"name":"d","chunks":3,"missing":1,"undecodable":2}]}
             """));
     assertThat(CommandRun.of("accept-loss", "d", "--url", gateway.url()).out())
         .contains("bring back: lost@h", "Nothing has been changed")
-        .contains("offline chunks: 3", "too few fragments: 2", "keep the directories");
+        .contains(
+            "offline chunks: 3",
+            "any readable replica: 1",
+            "too few fragments: 2",
+            "keep the directories");
     assertThat(CommandRun.of("accept-loss", "other", "--url", gateway.url()).err())
         .contains("does not list other");
     gateway.on("POST /mon/ring/accept-loss?name=gone", 202, "{\"chunks\":0}");

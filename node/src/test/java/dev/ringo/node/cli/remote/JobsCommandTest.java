@@ -34,7 +34,7 @@ final class JobsCommandTest {
         .isEqualTo(
             """
             job           state     backlog  failed  last success  last error
-            scrub on a@h  retrying  5        1       -             noon denied
+            scrub on a@h  retrying  5        1       -             noon chunk 0: denied
             """);
     assertThat(run.code()).isZero();
   }

@@ -100,9 +100,15 @@ final class ListingCommandsTest {
         .on("GET /mon/domains/node?name=ringo-aa%40h&detail", 200, "[]")
         .on("GET /mon/domains/node?name=ringo-bb%40h&detail", 503, "{\"code\":\"unavailable\"}")
         .on("GET /mon/data", 200, DOMAINS + "{\"end\":true,\"domains\":2}\n");
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        FakeReplies.health(
+            "{\"offline_chunks\":[{\"name\":\"d\",\"chunks\":3,\"missing\":2,\"undecodable\":0}]}"));
     CommandRun domains = run("domains");
     assertThat(domains.code()).as(domains.err()).isEqualTo(ExitCode.OK);
-    assertThat(domains.out()).contains("unavailable", "healthy: 0 of 2");
+    assertThat(domains.out())
+        .contains("unavailable", "healthy: 0 of 2", "of d without a readable replica: 2");
   }
 
   @Test
