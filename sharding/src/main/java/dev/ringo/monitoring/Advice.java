@@ -62,7 +62,7 @@ public record Advice(String works, String todo, String command, String page) {
 
   static final Advice SCRUB =
       new Advice(
-          "Damage is repaired if any replica is intact. Put the objects that this command names again, or delete them. If damage stays without a name, see 'ringo scrub --discard'.",
+          "Damage is repaired if any replica is intact. Put the objects that this command names again, or delete them. 'ringo salvage' and 'ringo restore' repair large ones from copies of directories or from a backup. If damage stays without a name, see 'ringo scrub --discard'.",
           "./ringo scrub --status",
           "operations/damaged-data");
 

@@ -175,6 +175,55 @@ final class HealthTruthIT {
     run(Long.getLong("ringo.test.seed", new Random().nextInt(1_000_000)), rounds);
   }
 
+  /** These losses need an operator, who has copies of the directories from before. */
+  @Test
+  @Tag("nightly")
+  void theAdviceRecoversChunksThatHaveLostTooManyReplicas() throws IOException {
+    seed = 1;
+    random = new Random(seed);
+    Harm fragments = new Harm(REMOVE, Part.DIRECTORY, CODED_CHUNK);
+    Harm logs = new Harm(TRUNCATE, Part.DATA, CLOSED_CHUNK);
+    try (UnprivilegedNodes cluster = new UnprivilegedNodes(scratch, NODES)) {
+      nodes = cluster;
+      start();
+      List<Row> rows = prepare(List.of(Round.of(List.of(fragments, logs)))).get(0);
+      Path copies = Files.createDirectory(scratch.resolve("copies"));
+      for (Path directory : nodes.directories()) {
+        SystemCommand.run(List.of("cp", "-r", directory.toString(), copies.toString()), "");
+      }
+      for (Row row : rows) {
+        for (Path victim : row.chunk.find(row.harm.part()).subList(0, 3)) {
+
+          row.harm.applyTo(victim);
+        }
+        scrub();
+        if (row.harm == fragments) {
+          TestCluster.await()
+              .until(
+                  this::health, it -> it.at("/advice/todo").asText().contains("'ringo salvage'"));
+        } else {
+          TestCluster.await().until(() -> giveUpAsAdvised(row.chunk.name()));
+        }
+        execute("./ringo salvage " + copies + "/*");
+        awaitOk();
+        row.chunk.checkRequests(nodes.client(0));
+      }
+      assertThat(rows.get(0).chunk.faults()).isEmpty();
+    }
+  }
+
+  /** Gives up the lost entries as health advises, and returns whether health is ok. */
+  private boolean giveUpAsAdvised(String domain) throws IOException {
+    JsonNode health = health();
+    String command = health.at("/advice/command").asText();
+    if (command.contains("accept-loss")) {
+      execute(command.replace("DOMAIN", domain + " --yes"));
+    } else if (health.at("/advice/todo").asText().contains("'ringo scrub --discard'")) {
+      execute("./ringo scrub --discard " + domain);
+    }
+    return isOk(health);
+  }
+
   private void run(long chosenSeed, List<Round> all) throws IOException {
     seed = chosenSeed;
     random = new Random(seed);
@@ -280,6 +329,19 @@ final class HealthTruthIT {
             it -> it.findValuesAsText("left").equals(Collections.nCopies(NODES, "0")));
   }
 
+  private void execute(String command) throws IOException {
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", command).directory(UnprivilegedNodes.CHECKOUT.toFile());
+    shell.environment().put("RINGO_URL", nodes.client(0).url());
+    shell.environment().put("RINGO_BUILD", "off");
+    Path output = scratch.resolve("output");
+    boolean succeeds = SystemCommand.succeeds(shell, output, ADVICE_TIMEOUT);
+    // Those of Ringo's commands that only show a problem exit with 1.
+    assertThat(succeeds || command.matches("\\./ringo (status|ring|jobs|scrub --status)"))
+        .as("%s: %s", command, Files.readString(output))
+        .isTrue();
+  }
+
   /** One round, from the harm until the cluster is healthy. */
   private final class Trial {
     private final int number;
@@ -375,19 +437,6 @@ final class HealthTruthIT {
         followed.put(todo + command, Instant.now());
       }
       return health;
-    }
-
-    private void execute(String command) throws IOException {
-      ProcessBuilder shell =
-          new ProcessBuilder("sh", "-c", command).directory(UnprivilegedNodes.CHECKOUT.toFile());
-      shell.environment().put("RINGO_URL", nodes.client(0).url());
-      shell.environment().put("RINGO_BUILD", "off");
-      Path output = scratch.resolve("output");
-      boolean succeeds = SystemCommand.succeeds(shell, output, ADVICE_TIMEOUT);
-      // Those of Ringo's commands that only show a problem exit with 1.
-      assertThat(succeeds || command.matches("\\./ringo (status|ring|jobs|scrub --status)"))
-          .as("%s: %s", command, Files.readString(output))
-          .isTrue();
     }
 
     /** Checks all that {@code ok} implies, without waiting for anything. */

@@ -63,6 +63,10 @@ final class KnownChunk {
     this.random = new Random(seed ^ name.hashCode());
   }
 
+  String name() {
+    return name;
+  }
+
   private String path() {
     return (target == Target.TABLE ? "/mon/table/" : "/mon/s3/") + name;
   }
