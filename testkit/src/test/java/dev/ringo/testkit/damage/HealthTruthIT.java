@@ -197,7 +197,7 @@ final class HealthTruthIT {
           row.harm.applyTo(victim);
         }
         scrub();
-        if (row.harm == fragments) {
+        if (row.harm.equals(fragments)) {
           TestCluster.await()
               .until(
                   this::health, it -> it.at("/advice/todo").asText().contains("'ringo salvage'"));
