@@ -298,7 +298,8 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   void anotherReplicaOfTheChunkStartsWithNothingOfTheDroppedOne() {
     seal();
     host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
-    await(() -> published.isEmpty() && !Files.exists(file("index")));
+    // The index goes first. A restart before the events are deleted would bring the replica back.
+    await(() -> published.isEmpty() && !Files.exists(file("index")) && !Files.exists(file("data")));
     restart();
     claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1));
     assertThat(publishedReplica().log().last()).isZero();
