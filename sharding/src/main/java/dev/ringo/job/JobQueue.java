@@ -107,18 +107,13 @@ public final class JobQueue<K> {
     return failures.containsKey(item);
   }
 
-  /** Returns the items whose last attempts failed or were blocked. */
-  public synchronized Set<K> failed() {
-    return Set.copyOf(failures.keySet());
-  }
-
   /** Tells that a long step is advancing, so that it does not count as stalled. */
   public synchronized void onProgress() {
     advanced = now();
     ownBacklogSince = advanced;
   }
 
-  /** Retries all failed items at once, and starts their backoffs anew. */
+  /** Retries all failed items at once, and resets their backoffs. */
   synchronized void retryFailed() {
     failures.replaceAll(
         (item, it) -> new Failure(it.cause, it.isBlocked, it.first, it.last, it.attempts, 0));

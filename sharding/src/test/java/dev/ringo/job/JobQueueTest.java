@@ -224,7 +224,8 @@ final class JobQueueTest {
     Stream.of("a", "b").forEach(queue::add);
     assertThat(fail(Duration.ZERO)).isZero();
     assertThat(end(Step.DONE)).isEqualTo("b");
-    assertThat(queue.failed()).containsExactly("a");
+    assertThat(queue.hasFailed("a")).isTrue();
+    assertThat(status().failed()).isOne();
   }
 
   @Test
@@ -246,7 +247,7 @@ final class JobQueueTest {
   }
 
   @Test
-  void retryingStartsTheBackoffAnewButKeepsTheFailure() {
+  void retryingResetsTheBackoffButKeepsTheFailure() {
     queue.add("a");
     failTimes(8, Duration.ZERO);
     pass(ofSeconds(1));
@@ -306,7 +307,7 @@ final class JobQueueTest {
   }
 
   @Test
-  void aStepThatRemovesItsItemAndIsBlockedWaitsAnew() {
+  void aStepThatRemovesItsItemAndIsBlockedRestartsItsWait() {
     queue.add("a");
     end(Step.blocked("one erasure"));
     pass(ofHours(3));

@@ -64,9 +64,7 @@ final class ReplicaScrub {
   private static final int STEPS_PER_SECOND = 10;
   private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
-  /**
-   * A blob counts as damaged if its check and its repair take longer. The rescrub goes on with it.
-   */
+  /** A blob counts as damaged if its check and its repair take longer. The rescrub retries it. */
   private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
 
   /** The number of damaged parts to remember. The next scrub finds further ones. */

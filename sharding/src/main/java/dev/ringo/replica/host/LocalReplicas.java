@@ -400,7 +400,7 @@ final class LocalReplicas {
       case QUARANTINING -> {
         switch (inventory.row(chunk).treatment) {
           case ACCEPT_LOSS -> acceptLoss(chunk);
-          case REOPEN -> readAnew(chunk);
+          case REOPEN -> closeAndRecover(chunk);
           case QUARANTINE -> {
             health.unread(chunk, false);
             rename(chunk);
@@ -560,7 +560,7 @@ final class LocalReplicas {
     }
   }
 
-  private void readAnew(ChunkId chunk) {
+  private void closeAndRecover(ChunkId chunk) {
     health.unread(chunk, true);
     String id = persistenceIdOf(chunk);
     ActorSystem<?> system = context.getSystem();

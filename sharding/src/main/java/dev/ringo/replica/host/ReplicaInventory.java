@@ -22,7 +22,7 @@ final class ReplicaInventory {
     /** The replica continues from their readable part. */
     ACCEPT_LOSS,
 
-    /** They are read anew, which shows what is left. */
+    /** They are closed, and the replica recovers from what is left. */
     REOPEN
   }
 

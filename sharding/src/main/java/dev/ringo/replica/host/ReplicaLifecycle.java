@@ -52,7 +52,7 @@ enum ReplicaLifecycle {
   /** The actor is stopping so that its files can be quarantined. */
   QUARANTINE_STOPPING,
   /**
-   * The files are being renamed, closed to be read anew, or made readable after an accepted loss.
+   * The files are being renamed, closed before a recovery, or made readable after an accepted loss.
    */
   QUARANTINING;
 

@@ -129,10 +129,6 @@ public final class StoreHealth {
     return unverified.contains(chunk);
   }
 
-  public Set<ChunkId> unverified() {
-    return Set.copyOf(unverified);
-  }
-
   /** Sets the listener for each failed recovery of a replica. It must not block. */
   public void onUnreadable(Consumer<ChunkId> listener) {
     onUnreadable = listener;
