@@ -2,8 +2,20 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.bucket.ListQuery;
+import dev.ringo.bucket.MultipartUploads;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.embedded.Services;
+import dev.ringo.format.Metadata;
 import dev.ringo.node.Main;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
 import dev.ringo.reader.DomainReader;
+import dev.ringo.request.object.Content;
+import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -107,6 +121,75 @@ final class BackupSafetyTest {
             });
     assertThat(ringo(second, "restore", target, "archive")).contains("3 entries");
     assertThat(ringo(second, "get", "archive", "monday", "--single")).isEqualTo("monday");
+  }
+
+  /** All entries stay in the open chunk, which the cluster does not compact. */
+  @Test
+  void deletedObjectsLeaveTheTargetAndAreNotRestored() throws IOException {
+    Path key = Files.writeString(directory.resolve("key"), "k".repeat(40));
+    ObjectStore store = Services.of(first.system(0)).objects();
+    Bucket plain = bucket(store, "dumps");
+    Bucket versioned = join(store.buckets().setVersioning(bucket(store, "versions"), true));
+    MultipartUploads uploads = store.uploads(plain);
+    Optional<VersionId> expired = Optional.empty();
+    for (int night = 0; night < 4; night++) {
+      put(store, plain, "kept-" + night, 1);
+      put(store, plain, "dump-" + night, 300_000);
+      join(store.delete(plain, "dump-" + (night - 1), Optional.empty(), WriteOptions.DEFAULT));
+      Upload upload =
+          join(uploads.index().require("aborted", join(uploads.create("aborted", Metadata.NONE))));
+      join(uploads.putPart(upload, 1, Content.of(new byte[200_000]), Attributes.NONE));
+      join(uploads.abort("aborted", upload.id()));
+      VersionId version = put(store, versioned, "report", 200_000);
+      expired.ifPresent(
+          id -> join(store.delete(versioned, "report", Optional.of(id), WriteOptions.DEFAULT)));
+      expired = Optional.of(version);
+      put(store, plain, "overwritten", 200_000);
+
+      ringo(first, "backup", target, "--keep", 1, "--key-file", key);
+      assertThat(files("objects").stream().mapToLong(it -> it.toFile().length()).sum())
+          .isBetween(700_000L, 1_400_000L);
+      if (night % 2 == 1) {
+        // The second restore finds a last entry that the backup has dropped.
+        for (Bucket bucket : List.of(plain, versioned)) {
+          ringo(second, "restore", target, bucket.name(), "--key-file", key);
+          assertThat(versionsOf(second, bucket)).isNotEmpty().isEqualTo(versionsOf(first, bucket));
+        }
+      }
+    }
+    assertThat(ringo(second, "restore", target, "dumps", "--key-file", key)).contains(" 0 entries");
+
+    // Too little garbage for a repack.
+    put(store, plain, "kept-0", 2);
+    ringo(first, "backup", target, "--keep", 1, "--key-file", key);
+    ringo(first, "restore", target, "dumps", "--as", "copy", "--key-file", key);
+    assertThat(get("/mon/data/copy?raw&versions").lines())
+        .filteredOn(it -> it.contains("kept-0"))
+        .hasSize(1);
+    Stream.of("dumps", "versions", "copy").forEach(name -> ringo(first, "delete", name, "--yes"));
+    Stream.of("dumps", "versions").forEach(name -> ringo(second, "delete", name, "--yes"));
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static Bucket bucket(ObjectStore store, String name) {
+    join(store.buckets().create(DomainName.of(name), List.of()));
+    return join(store.buckets().find(DomainName.of(name)));
+  }
+
+  private static VersionId put(ObjectStore store, Bucket bucket, String key, int length) {
+    return join(
+        store.put(bucket, key, Content.of(new byte[length]), Metadata.NONE, WriteOptions.DEFAULT));
+  }
+
+  private static List<String> versionsOf(RingoCluster cluster, Bucket named) {
+    ObjectStore store = Services.of(cluster.system(0)).objects();
+    ListQuery all = new ListQuery("", "", ListQuery.Marker.START, 100);
+    return join(store.listVersions(join(store.buckets().find(named.name())), all)).items().stream()
+        .map(it -> it.key() + " " + it.version().entry().origin() + " " + it.version().etag())
+        .toList();
   }
 
   @Test

@@ -416,6 +416,7 @@ final class ErasureCodingIT {
 
     assertThat(send("GET", "/mon/s3/restored/large7", new byte[0]).body())
         .isEqualTo(objects.get("large7"));
+    assertThat(text("GET", "/mon/coding/restored")).contains("\"code\":\"4+2\"");
     assertThat(text("DELETE", "/mon/data/restored")).startsWith("200");
     cluster.awaitHealthy();
   }

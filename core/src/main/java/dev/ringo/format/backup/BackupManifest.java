@@ -54,9 +54,17 @@ public record BackupManifest(
    * @param size the size of the file in bytes
    * @param cursor the cursor at which it ends
    * @param from the cursor at which it starts, unless that is the end of the previous object
+   * @param heads in a bucket, the SHA-256 of a file that lists its entries without their values
+   * @param repacked if dead entries were omitted, the cursor before which their successors are
    */
   public record StoredObject(
-      String name, long size, long entries, String cursor, Optional<String> from) {}
+      String name,
+      long size,
+      long entries,
+      String cursor,
+      Optional<String> from,
+      Optional<String> heads,
+      Optional<String> repacked) {}
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {
@@ -129,18 +137,24 @@ public record BackupManifest(
     return datasets;
   }
 
-  private static StoredObject parseObject(Map<?, ?> fields) throws IOException {
-    String name = field(fields, "object", String.class);
+  private static String objectName(Map<?, ?> fields, String field) throws IOException {
+    String name = field(fields, field, String.class);
     // The name becomes a path, so a forged manifest could otherwise refer to any file.
     if (!SHA_256.matcher(name).matches()) {
       throw new IOException("the object name '" + name + "' is not a SHA-256; remove the manifest");
     }
+    return name;
+  }
+
+  private static StoredObject parseObject(Map<?, ?> fields) throws IOException {
     return new StoredObject(
-        name,
+        objectName(fields, "object"),
         number(fields, "size"),
         number(fields, "entries"),
         field(fields, "next", String.class),
-        Optional.ofNullable(fields.get("from")).map(Object::toString));
+        Optional.ofNullable(fields.get("from")).map(Object::toString),
+        fields.containsKey("heads") ? Optional.of(objectName(fields, "heads")) : Optional.empty(),
+        Optional.ofNullable(fields.get("repacked")).map(Object::toString));
   }
 
   private static Map<?, ?> parseLine(String line) throws IOException {
@@ -188,6 +202,8 @@ public record BackupManifest(
     fields.put("entries", object.entries());
     fields.put("next", object.cursor());
     object.from().ifPresent(from -> fields.put("from", from));
+    object.heads().ifPresent(heads -> fields.put("heads", heads));
+    object.repacked().ifPresent(cursor -> fields.put("repacked", cursor));
     return fields;
   }
 

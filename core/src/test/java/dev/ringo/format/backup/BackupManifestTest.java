@@ -32,7 +32,14 @@ final class BackupManifestTest {
     BackupManifest manifest = read(MANIFEST);
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
-            new BackupManifest.StoredObject(OBJECT, 5_000_000_000L, 4, "0:5", Optional.empty()));
+            new BackupManifest.StoredObject(
+                OBJECT,
+                5_000_000_000L,
+                4,
+                "0:5",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);
@@ -50,6 +57,7 @@ final class BackupManifestTest {
           2026-12-21 | yesterday  | could not be parsed
           "domain"   | "object"   | precedes the first domain
           "abab      | "../a      | is not a SHA-256
+          "size"     | "heads":"../a","size" | is not a SHA-256
           """)
   void anInvalidManifestIsRejected(String original, String replacement, String reason) {
     assertThatThrownBy(() -> read(MANIFEST.replace(original, replacement)))

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 /**
  * A retention policy, as in the reply of {@code /mon/retention}.
  *
+ * @param coding the erasure code, such as {@code 4+2}, if it is on
  * @param expired the number of the first chunk that has not expired
  * @param deletion why the domain cannot be deleted now
  */
@@ -20,6 +21,8 @@ public record RetentionReply(
     Optional<String> keep,
     OptionalLong keepSize,
     OptionalLong quota,
+    Optional<String> coding,
+    Optional<String> codingAfter,
     Optional<String> lock,
     Optional<String> compliance,
     List<String> holds,

@@ -4,8 +4,12 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
+import dev.ringo.node.bulk.DomainPosition;
+import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,6 +33,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -66,6 +72,12 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   @FunctionalInterface
   interface Contents {
     void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** A function that writes the entries of an object, and passes each one to {@code heads}. */
+  @FunctionalInterface
+  interface Entries {
+    void writeTo(OutputStream out, EntryIterator.Action heads) throws IOException;
   }
 
   /** A file that was added: its name without the folder, and its size in bytes. */
@@ -138,6 +150,19 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     }
   }
 
+  /** Opens a small object from a copy in memory. Returns empty unless it is intact. */
+  Optional<InputStream> fetch(String object) {
+    try (InputStream file = store.open(OBJECTS + "/" + object)) {
+      byte[] bytes = file.readAllBytes();
+      return object.equals(HexFormat.of().formatHex(Digests.sha256().digest(bytes)))
+          ? Optional.of(
+              Encryption.decode(trusted(object, new ByteArrayInputStream(bytes)), this::key))
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   private InputStream trusted(String name, InputStream file) throws IOException {
     return encryption.isPresent() ? Encryption.requireEncrypted(name, file) : file;
   }
@@ -149,6 +174,33 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   Added addObject(boolean compresses, Contents entries) throws IOException {
     return add(OBJECTS, "", compresses, entries);
+  }
+
+  /** Adds an object, and optionally one with its {@link Heads}. The piece has no range yet. */
+  Piece addPiece(boolean compresses, boolean hasHeads, Entries entries) throws IOException {
+    AtomicLong count = new AtomicLong();
+    AtomicReference<Added> object = new AtomicReference<>();
+    Contents both =
+        file -> {
+          DataOutputStream heads = new DataOutputStream(file);
+          EntryIterator.Action onEntry =
+              entry -> {
+                count.incrementAndGet();
+                if (hasHeads) {
+                  Heads.write(Heads.of(entry), heads);
+                }
+              };
+          object.set(addObject(compresses, out -> entries.writeTo(out, onEntry)));
+        };
+    Optional<String> heads = Optional.empty();
+    if (hasHeads) {
+      heads = Optional.of(addObject(true, both).name());
+    } else {
+      both.writeTo(OutputStream.nullOutputStream());
+    }
+    DomainPosition none = DomainPosition.FIRST;
+    return new Piece(object.get().name(), object.get().size(), count.get(), none, none)
+        .withHeads(heads);
   }
 
   /** Adds a backup under its time. The backup is complete from then on. */
@@ -394,7 +446,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     for (String checkpoint : checkpoints) {
       areIntact &= addObjects(checkpoint, unused);
     }
-    newest.pieces().map(Archive::nameOf).forEach(unused::remove);
+    newest.pieces().flatMap(Archive::filesOf).forEach(unused::remove);
     if (!areIntact || !unused.isEmpty()) {
       removeLoose();
       return;
@@ -407,7 +459,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** Adds the names of a manifest's objects to a set. Returns false if the manifest is damaged. */
   private boolean addObjects(String list, Set<String> names) throws IOException {
     Optional<Backup> read = readIfIntact(list);
-    read.stream().flatMap(Backup::pieces).map(Archive::nameOf).forEach(names::add);
+    read.stream().flatMap(Backup::pieces).flatMap(Archive::filesOf).forEach(names::add);
     return read.isPresent();
   }
 
@@ -426,6 +478,11 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** Returns the name of the file that holds a piece. */
   static String nameOf(Piece piece) {
     return OBJECTS + "/" + piece.object();
+  }
+
+  private static Stream<String> filesOf(Piece piece) {
+    return Stream.concat(Stream.of(piece.object()), piece.heads().stream())
+        .map(name -> OBJECTS + "/" + name);
   }
 
   @Override

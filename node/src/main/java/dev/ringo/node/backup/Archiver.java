@@ -10,6 +10,7 @@ import dev.ringo.node.backup.Listing.Expiry;
 import dev.ringo.node.bulk.DomainEntries;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.bulk.EntrySource;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.bulk.TableEntries;
@@ -47,7 +48,7 @@ final class Archiver {
   static final String TOKENS = "ringo.tokens";
 
   /** Size in bytes at which an object is full. */
-  private static final long OBJECT_BYTES = 32 << 20;
+  static final long OBJECT_BYTES = 32 << 20;
 
   /** Number of parallel streams. A gateway needs memory for each. */
   private static final int READERS = 3;
@@ -171,7 +172,12 @@ final class Archiver {
     List<Piece> diverged;
     do {
       diverged = divergedEnds(part, new ReadPlan(part.pieces(), Map.of(), newest, expiry));
-    } while (part.pieces().removeAll(diverged));
+      part.pieces().removeAll(diverged);
+      // The cluster needs the entries again that were omitted because of lost ones.
+      for (Piece lost : diverged) {
+        part.pieces().removeIf(it -> it.repacked().filter(lost.from()::isBefore).isPresent());
+      }
+    } while (!diverged.isEmpty());
     List<Gap> gaps = fillGaps(part, new ReadPlan(part.pieces(), checkpoints(part), newest, expiry));
     if (!gaps.isEmpty()) {
       String ranges =
@@ -503,7 +509,7 @@ final class Archiver {
       throws IOException {
     try (source) {
       DomainPosition position = source.position();
-      PieceWriter writer = new PieceWriter(source, part.isTable());
+      PieceWriter writer = new PieceWriter(source, part);
       while (writer.hasMore()) {
         Piece piece = writer.next(position);
         checkpoint(part, piece);
@@ -530,7 +536,7 @@ final class Archiver {
   private final class PieceWriter {
 
     private final EntrySource from;
-    private final boolean isTable;
+    private final Part part;
     private Optional<Entry> entry = Optional.empty();
     private Optional<CommandFailure> failure = Optional.empty();
 
@@ -538,9 +544,9 @@ final class Archiver {
     private long length;
     private long count;
 
-    PieceWriter(EntrySource from, boolean isTable) {
+    PieceWriter(EntrySource from, Part part) {
       this.from = from;
-      this.isTable = isTable;
+      this.part = part;
     }
 
     boolean hasMore() throws IOException {
@@ -558,7 +564,7 @@ final class Archiver {
       try {
         entry = from.next();
       } catch (CommandFailure e) {
-        if (isTable || from.position().after() > 0) {
+        if (part.isTable() || from.position().after() > 0) {
           throw e;
         }
         entry = Optional.empty();
@@ -570,14 +576,14 @@ final class Archiver {
     Piece next(DomainPosition start) throws IOException {
       length = 0;
       count = 0;
-      Archive.Added object = archive.addObject(compresses, this::writeTo);
+      Piece piece = archive.addPiece(compresses, part.isBucket(), this::writeTo);
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
-      return new Piece(object.name(), object.size(), count, start, next);
+      return piece.spanning(start, next);
     }
 
-    private void writeTo(OutputStream out) throws IOException {
+    private void writeTo(OutputStream out, EntryIterator.Action heads) throws IOException {
       while (entry.isPresent()) {
         Entry current = entry.get();
         try {
@@ -585,6 +591,7 @@ final class Archiver {
         } catch (CommandFailure e) {
           throw new UnreadableValue(count, e);
         }
+        heads.accept(current);
         long added = (long) current.head().length + current.length();
         count++;
         length += added;

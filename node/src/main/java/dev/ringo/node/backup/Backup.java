@@ -59,23 +59,58 @@ record Backup(
    *
    * @param from the position in the domain from which it has all entries
    * @param next the position in the domain after these entries
+   * @param heads the object with its {@link Heads}
+   * @param repacked if it lacks dead entries, the end of the log that showed them to be dead
    */
-  record Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
+  record Piece(
+      String object,
+      long size,
+      long entries,
+      DomainPosition from,
+      DomainPosition next,
+      Optional<String> heads,
+      Optional<DomainPosition> repacked) {
+
+    Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
+      this(object, size, entries, from, next, Optional.empty(), Optional.empty());
+    }
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = DomainPosition.at(stored.cursor());
-      return new Piece(stored.name(), stored.size(), stored.entries(), from, next);
+      return new Piece(
+          stored.name(),
+          stored.size(),
+          stored.entries(),
+          from,
+          next,
+          stored.heads(),
+          stored.repacked().map(DomainPosition::at));
     }
 
     private StoredObject toStored(DomainPosition previous) {
       Optional<String> afterGap =
           from.equals(previous) ? Optional.empty() : Optional.of(from.cursor());
-      return new StoredObject(object, size, entries, next.cursor(), afterGap);
+      return new StoredObject(
+          object,
+          size,
+          entries,
+          next.cursor(),
+          afterGap,
+          heads,
+          repacked.map(DomainPosition::cursor));
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {
-      return new Piece(object, size, entries, start, end);
+      return new Piece(object, size, entries, start, end, heads, repacked);
+    }
+
+    Piece withHeads(Optional<String> name) {
+      return new Piece(object, size, entries, from, next, name, repacked);
+    }
+
+    Piece repackedAt(DomainPosition end) {
+      return new Piece(object, size, entries, from, next, heads, Optional.of(end));
     }
 
     long lastChunk() {

@@ -287,7 +287,29 @@ final class BackupRun {
       read(archiver, archiver.known(options), listing);
     }
     partlyRead.putAll(archiver.partlyRead());
+    for (Part part : parts.values()) {
+      boolean isUnchanged =
+          part.pieces().equals(reusable.piecesOf(part.options()))
+              && part.pieces().stream().allMatch(piece -> piece.heads().isPresent())
+              && part.policy().equals(policies.get(part.identity()))
+              && !base.incomplete().contains(part.path());
+      // An unread entry could be the lock that keeps a version alive.
+      if (part.isBucket() && !isUnchanged && !incomplete.containsKey(part.path())) {
+        repack(part, reusable.generation());
+      }
+    }
     return ofTokens.entries() + archiver.entries();
+  }
+
+  private void repack(Part bucket, Generation generation) {
+    String subject = "cannot omit the deleted objects of " + bucket.path() + ": ";
+    try {
+      new Repacker(archive, settings.compresses(), generation, bucket).run();
+    } catch (IOException e) {
+      problems.add(subject + CommandFailure.reason(e));
+    } catch (CommandFailure e) {
+      problems.add(subject + e.getMessage());
+    }
   }
 
   private Archiver archiver(ReusablePieces reusable, Duration retryLimit) {

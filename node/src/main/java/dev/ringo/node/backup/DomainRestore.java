@@ -1,6 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.reply.ReplicaRow;
 import dev.ringo.http.reply.RetentionReply;
@@ -31,7 +32,8 @@ import java.util.stream.Collectors;
 
 /**
  * Restores a domain from a backup. Entries are put in order and with their ids, so that the domain
- * always holds a prefix of the backup, and its last entry shows where to continue.
+ * always holds a prefix of the backup, and its last entry shows where to continue. The removable
+ * {@link BucketGarbage} is omitted.
  */
 final class DomainRestore {
 
@@ -44,6 +46,7 @@ final class DomainRestore {
   private final GatewayClient gateway;
   private final Archive archive;
   private final Predicate<Entry> erased;
+  private final BucketGarbage garbage;
   private final Part part;
   private final String name;
   private final String path;
@@ -62,7 +65,9 @@ final class DomainRestore {
   private Optional<Entry> next = Optional.empty();
 
   DomainRestore(
-      GatewayClient gateway, Archive archive, ErasedEntries erased, Part part, String path) {
+      GatewayClient gateway, Archive archive, ErasedEntries erased, Part part, String path)
+      throws IOException {
+    this.garbage = BucketGarbage.of(archive, part);
     this.erased = erased.of(part, path);
     this.gateway = gateway;
     this.archive = archive;
@@ -77,8 +82,8 @@ final class DomainRestore {
     // First, because the checks below read values.
     long repaired =
         isNew ? 0 : new DomainRepair(new StoredValues(gateway, name)).run(archive, part.pieces());
-    long begin = isNew ? 0 : stored();
-    if (begin > 0 && entriesIn(replicas()) < begin) {
+    long begin = isNew ? 0 : part.isBucket() ? storedInBucket() : stored();
+    if (begin > 0 && !part.isBucket() && entriesIn(replicas()) < begin) {
       requireNoGap(begin);
     }
     if (begin > 0 && begin < part.entries() && part.isBucket()) {
@@ -93,6 +98,14 @@ final class DomainRestore {
       part.policy()
           .queries(isNew ? SavedPolicy.NONE : SavedPolicy.of(retentionPolicy()))
           .forEach(this::changePolicy);
+    } else if (begin == 0 && part.policy().quota().isPresent()) {
+      printNotice(
+          "gets no quota under this name; the original has %d bytes"
+              .formatted(part.policy().quota().get()));
+    }
+    // Before the entries, so that old chunks are converted while the others arrive.
+    if (begin == 0) {
+      part.policy().coding().ifPresent(this::restoreCoding);
     }
 
     done = begin;
@@ -132,7 +145,10 @@ final class DomainRestore {
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), done)) {
       next = entries.next();
       while (next.isPresent()) {
-        if (next.get().length() > EntryStream.MAX_IN_MEMORY) {
+        if (isOmitted(entries)) {
+          next = entries.next();
+          continue;
+        } else if (next.get().length() > EntryStream.MAX_IN_MEMORY) {
           sendBlob(entries);
         } else {
           sendBatch(entries);
@@ -147,12 +163,14 @@ final class DomainRestore {
   /** Puts a blob in a request of its own. */
   private void sendBlob(BackupEntries entries) throws IOException {
     Entry entry = next.get();
-    if (!erased.test(entry)) {
-      count(entries);
-      new RestoredPuts(gateway, path)
-          .single(entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length());
-    }
+    count(entries);
+    new RestoredPuts(gateway, path)
+        .single(entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length());
     next = entries.next();
+  }
+
+  private boolean isOmitted(BackupEntries entries) {
+    return erased.test(next.get()) || garbage.isRemovable(entries.position());
   }
 
   /** Counts the next entry, unless an earlier attempt has counted it. */
@@ -173,11 +191,12 @@ final class DomainRestore {
     while (next.isPresent()
         && next.get().length() <= EntryStream.MAX_IN_MEMORY
         && bytes < REQUEST_BYTES) {
-      if (!erased.test(next.get())) {
+      if (!isOmitted(entries)) {
         count(entries);
         next.get().copyTo(out);
-        bytes += next.get().length();
       }
+      // Omitted entries count too, or the request could be idle for long.
+      bytes += next.get().length();
       next = entries.next();
     }
   }
@@ -189,10 +208,27 @@ final class DomainRestore {
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
       Optional<Entry> end = lastEntry(chunk.getKey(), chunk.getValue());
       if (end.isPresent()) {
-        return positionOf(end.get(), entriesIn(replicas));
+        OptionalLong position = positionOf(end.get(), part.isBucket() ? done : entriesIn(replicas));
+        return position.isEmpty() && part.isBucket()
+            ? storedInBucket()
+            : position.orElseThrow(DomainRestore::otherData);
       }
     }
     return 0;
+  }
+
+  /** Like {@link #stored}, but reads the whole bucket, and fails if it has a gap. */
+  private long storedInBucket() throws IOException {
+    long expired = retentionPolicy().expired();
+    RestoredBucket bucket =
+        new RestoredBucket(archive, part, entriesFrom(DomainPosition.at(expired, 1)));
+    long end = bucket.end().orElseThrow(DomainRestore::otherData);
+    requireNoneMissing(bucket.missing(garbage, erased, expired > 0), expired);
+    return end;
+  }
+
+  private static CommandFailure otherData() {
+    return CommandFailure.failed("it contains other data; use --as to restore under another name");
   }
 
   private List<ReplicaRow> replicas() {
@@ -211,14 +247,12 @@ final class DomainRestore {
   }
 
   /**
-   * Fails if the domain has fewer entries than the backup up to a position, not counting erased,
-   * compacted and expired ones. A gap cannot be filled, as entries are only appended.
+   * Fails if the domain has fewer entries than the backup up to a position, not counting erased and
+   * expired ones. A gap cannot be filled, as entries are only appended.
    */
   private void requireNoGap(long end) throws IOException {
     long expired = retentionPolicy().expired();
     DomainPosition first = DomainPosition.at(expired, 1);
-    boolean isBucket = part.isBucket();
-    SupersededEntries compacted = new SupersededEntries(() -> entriesFrom(first));
     long missing = 0;
     try (DomainEntries domain = entriesFrom(first);
         BackupEntries backup = new BackupEntries(archive, part.pieces(), 0)) {
@@ -232,9 +266,6 @@ final class DomainRestore {
           held = domain.next();
         } else if ((expired == 0 || previous.isPresent()) && !erased.test(saved.get())) {
           missing++;
-          if (isBucket) {
-            compacted.add(saved.get(), previous);
-          }
         }
       }
       // After an entry that this backup lacks, only the numbers are compared.
@@ -242,10 +273,12 @@ final class DomainRestore {
         missing -= erased.test(held.get()) ? 0 : 1;
       }
     }
+    requireNoneMissing(missing, expired);
+  }
+
+  private void requireNoneMissing(long missing, long expired) {
     // Chunks that expired meanwhile look like a gap.
-    if (missing > 0
-        && !(isBucket && compacted.verify())
-        && retentionPolicy().expired() == expired) {
+    if (missing > 0 && retentionPolicy().expired() == expired) {
       throw CommandFailure.failed(
           ("%d entries are missing before its last one, as after a restore from a damaged"
                   + " backup; use --as to restore everything under another name")
@@ -281,11 +314,32 @@ final class DomainRestore {
         changePolicy("?bucket-rules=" + word);
       }
     } else if (!saved.equals(existing)) {
-      System.err.println(
-          "ringo restore: "
-              + name
-              + " keeps its CORS rules, lifecycle rules and policy, which differ from the backup's");
+      printNotice(
+          "keeps its CORS rules, lifecycle rules and policy, which differ from the backup's");
     }
+  }
+
+  /** Sets the erasure coding, unless the domain has one. A cluster may be too small for it. */
+  private void restoreCoding(String code) {
+    String query =
+        "?code=%s&after=%s"
+            .formatted(PercentEncoding.encode(code), part.policy().codingAfter().orElseThrow());
+    try {
+      if (retentionPolicy().coding().isEmpty()) {
+        retries.retry(() -> gateway.post(Call.CODING + "/" + name + query).text());
+      }
+    } catch (CommandFailure e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      printNotice(
+          "is restored without its erasure coding, %s after %s: %s"
+              .formatted(code, part.policy().codingAfter().get(), e.getMessage()));
+    }
+  }
+
+  private void printNotice(String notice) {
+    System.err.println("ringo restore: " + name + " " + notice);
   }
 
   private void changePolicy(String query) {
@@ -314,7 +368,7 @@ final class DomainRestore {
   }
 
   /** Returns the position of an entry in the backup, which is near a given one. */
-  private long positionOf(Entry entry, long near) throws IOException {
+  private OptionalLong positionOf(Entry entry, long near) throws IOException {
     long position = 0;
     for (Piece piece : part.pieces()) {
       if (position + piece.entries() > near - MAX_COUNT_ERROR) {
@@ -327,15 +381,12 @@ final class DomainRestore {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         Entry saved = next.get();
         if (saved.id().equals(entry.id()) && mayBeSame(saved, entry)) {
-          return entries.position();
+          return OptionalLong.of(entries.position());
         } else if (mayBeSame(saved, entry) && saved.valueCrc() == entry.valueCrc()) {
           alias = OptionalLong.of(entries.position());
         }
       }
     }
-    return alias.orElseThrow(
-        () ->
-            CommandFailure.failed(
-                "it contains other data; use --as to restore under another name"));
+    return alias;
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -42,7 +43,7 @@ final class ObjectCheck {
       List<Piece> pieces = new ArrayList<>();
       for (Piece piece : part.pieces()) {
         if (hasItsSize(piece) && isUnchanged(Archive.nameOf(piece), recorded)) {
-          pieces.add(piece);
+          pieces.add(hasUsableHeads(piece, recorded) ? piece : piece.withHeads(Optional.empty()));
         } else {
           rejected.add(piece.object());
         }
@@ -50,6 +51,11 @@ final class ObjectCheck {
       usable.add(new Part(part.options(), pieces));
     }
     return usable;
+  }
+
+  private boolean hasUsableHeads(Piece piece, Instant recorded) throws IOException {
+    String name = Archive.OBJECTS + "/" + piece.heads().orElse("");
+    return objects.containsKey(name) && isUnchanged(name, recorded);
   }
 
   private boolean isUnchanged(String object, Instant recorded) throws IOException {

@@ -153,8 +153,7 @@ final class Pruner {
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
       Expiry expiry = listing.expiryOf(now);
-      SupersededEntries superseded =
-          new SupersededEntries(() -> new BackupEntries(archive, now.pieces(), 0));
+      SupersededEntries superseded = new SupersededEntries(() -> new Heads(archive, now.pieces()));
       return old.pieces().stream()
               .filter(piece -> names.contains(piece.object()))
               .filter(piece -> !piece.chunks().allMatch(expiry::has))
@@ -177,9 +176,14 @@ final class Pruner {
       }
     }
 
-    /** After a node was forgotten, missing entries may have been lost with it. */
-    private boolean mayBeCompacted(Part domain) {
-      return recoveries.equals(newest.history().recoveries()) && domain.isBucket();
+    /**
+     * After a node was forgotten, entries that the cluster did not return may have been lost with
+     * it. Those that a repacked piece lacks were omitted by a backup.
+     */
+    private boolean mayBeCompacted(Part domain, List<Piece> newer) {
+      return domain.isBucket()
+          && (recoveries.equals(newest.history().recoveries())
+              || newer.stream().anyMatch(piece -> piece.repacked().isPresent()));
     }
 
     private Archive source() throws IOException {
@@ -196,29 +200,27 @@ final class Pruner {
         List<Piece> newer, List<Piece> older, Part domain, SupersededEntries superseded) {
       LongHashSet missing = new LongHashSet();
       try {
-        BackupEntries.forEach(
-            source(),
-            older,
-            entry -> {
-              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
-                missing.add(entry.id().value());
-              }
-            });
+        new Heads(source(), older)
+            .drain(
+                entry -> {
+                  if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
+                    missing.add(entry.id().value());
+                  }
+                });
         BackupEntries.forEach(archive, newer, entry -> missing.remove(entry.id().value()));
-        if (missing.isEmpty() || !mayBeCompacted(domain)) {
+        if (missing.isEmpty() || !mayBeCompacted(domain, newer)) {
           return missing.isEmpty();
         }
         AtomicReference<EntryId> lastKept = new AtomicReference<>();
-        BackupEntries.forEach(
-            source(),
-            older,
-            entry -> {
-              if (missing.contains(entry.id().value())) {
-                superseded.add(entry, Optional.ofNullable(lastKept.get()));
-              } else if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
-                lastKept.set(entry.id());
-              }
-            });
+        new Heads(source(), older)
+            .drain(
+                entry -> {
+                  if (missing.contains(entry.id().value())) {
+                    superseded.add(entry, Optional.ofNullable(lastKept.get()));
+                  } else if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
+                    lastKept.set(entry.id());
+                  }
+                });
         return true;
       } catch (IOException | CommandFailure e) {
         return false;

@@ -18,6 +18,8 @@ record SavedPolicy(
     Optional<String> keep,
     Optional<Long> keepSize,
     Optional<Long> quota,
+    Optional<String> coding,
+    Optional<String> codingAfter,
     Optional<String> lock,
     Optional<String> compliance,
     List<String> holds,

@@ -7,7 +7,6 @@ import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.MissingEntries;
-import dev.ringo.objects.ObjectEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -31,7 +30,7 @@ final class SupersededEntries {
 
   /** Adds a missing entry, with the last one before it that the copy is known to have. */
   void add(Entry entry, Optional<EntryId> predecessor) {
-    missing.add(hashOf(entry), describe(entry), predecessor);
+    missing.add(hashOf(entry), Heads.describe(entry), predecessor);
     if (missing.unresolved() >= BATCH_SIZE) {
       verify();
     }
@@ -42,7 +41,7 @@ final class SupersededEntries {
     try (EntryIterator entries = copy.get()) {
       while (areAllDead && missing.unresolved() > 0) {
         Optional<Entry> next = entries.next();
-        next.ifPresent(it -> missing.apply(hashOf(it), describe(it)));
+        next.ifPresent(it -> missing.apply(hashOf(it), Heads.describe(it)));
         areAllDead = next.isPresent();
       }
 
@@ -53,8 +52,10 @@ final class SupersededEntries {
     return areAllDead;
   }
 
-  private static ObjectEntry describe(Entry entry) {
-    return new ObjectEntry(entry.id(), 0, entry.length(), entry.metadata());
+  /** Forgets the entries so far. */
+  void clear() {
+    missing = new MissingEntries();
+    areAllDead = true;
   }
 
   private static long hashOf(Entry entry) {

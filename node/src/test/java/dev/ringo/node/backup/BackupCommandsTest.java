@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
@@ -13,6 +14,8 @@ import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -407,6 +411,73 @@ final class BackupCommandsTest {
     entries("2:1", "2:2:0000000e", "c");
     assertThat(tryBackup("--keep", "1").err()).contains("the last with lost data of d");
     assertThat(keys()).isEqualTo("axc");
+  }
+
+  /** Sets the entries of a bucket from a cursor on. A key in upper case is an overwrite. */
+  private void objects(String from, String next, String... keys) {
+    gateway.on("GET /mon/retention/d", 200, "{\"bucket\":\"used:1\",\"expired\":0}");
+    Entries entries = new Entries();
+    for (String key : keys) {
+      entries
+          .metadata(Attributes.of(EntryKind.VALUE).asNullVersion().applyTo(Metadata.NONE))
+          .entry(
+              Entries.id(key),
+              key.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8),
+              new byte[1000]);
+    }
+    byte[] bytes = entries.end(next).bytes();
+    gateway.on("GET /mon/data/d?raw&from=" + from, get -> FakeGateway.answer(get, 200, bytes));
+  }
+
+  /** Backs up a and b, then c, and then an overwrite of a and b, which empties the first piece. */
+  private void backUpOverwrites(String... more) {
+    objects("0:1", "0:3:0000000a", "a", "b");
+    backup(2, more);
+    objects("0:3:0000000a", "0:4:0000000a", "c");
+    backup(1, more);
+    objects("0:4:0000000a", "0:6:0000000a", "A", "B");
+    backup(2, more);
+  }
+
+  @Test
+  void objectsReturnToTheBackupIfTheLogLosesTheirOverwrites() throws IOException {
+    backUpOverwrites("--keep", "1");
+    assertThat(keys()).isEqualTo("cab");
+    assertThat(files("objects")).as("two pieces, and their heads").hasSize(4);
+
+    refuse("0:6:0000000a");
+    objects("0:4:0000000a", "0:5:0000000b", "x");
+    objects("0:1", "0:5:0000000b", "a", "b", "c", "x");
+    backup(4);
+    assertThat(keys()).isEqualTo("abcx");
+  }
+
+  @Test
+  void backupsWithOverwrittenObjectsArePrunedAfterANodeWasForgotten() throws IOException {
+    backUpOverwrites();
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        FakeReplies.health("{\"unreachable\":[],\"missing_nodes\":[],\"forget_version\":\"1\"}"));
+    objects("0:6:0000000a", "0:6:0000000a");
+    backup(0, "--keep", "1");
+    assertThat(files("backups"))
+        .singleElement()
+        .satisfies(it -> assertThat(it).content().contains("\"recoveries\":\"1\""));
+  }
+
+  /** The command of 0.2.0 removes them, as it does not know them. */
+  @Test
+  void lostHeadsAreWrittenAgain() throws IOException {
+    objects("0:1", "0:3", "a", "b");
+    backup(2);
+    String name =
+        archive().last().orElseThrow().pieces().findAny().orElseThrow().heads().orElseThrow();
+    Path heads = directory.resolve("objects").resolve(name);
+    Files.delete(heads);
+    objects("0:3", "0:3");
+    backup(0);
+    assertThat(heads).exists();
   }
 
   /** All replicas lose b in a power failure, and x takes its index. */

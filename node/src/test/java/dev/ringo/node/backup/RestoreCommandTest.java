@@ -690,12 +690,59 @@ final class RestoreCommandTest {
     assertThat(run("restore", "d").err()).contains("1 entries are missing");
   }
 
+  @Test
+  void aRestoreContinuesAfterObjectsThatTheBackupHasDropped() {
+    gateway.on("GET /mon/retention/d", 200, "{\"bucket\":\"used:1\",\"expired\":0}");
+    restoredInPart("a", "b");
+    read("d?raw&from=0:1", objects("a1", "b2", "c4", "c5", "d6"));
+    assertThat(run("backup", "--full").code()).isZero();
+
+    read("d?raw&from=0:1&skip-expired", objects("a1", "b2", "c3"));
+    assertThat(run("restore", "d").err()).as("put by a client").contains("other data");
+    read("d?raw&from=0:1&skip-expired", restored("a1", "b2", "x3"));
+    assertThat(run("restore", "d").err()).as("not overwritten").contains("other data");
+    read("d?raw&from=0:1&skip-expired", restored("c3"));
+    assertThat(run("restore", "d").err()).as("nothing in common").contains("other data");
+    read("d?raw&from=0:1&skip-expired", restored("c0", "b2", "c3"));
+    assertThat(run("restore", "d").err()).contains("1 entries are missing");
+    read("d?raw&from=0:1&skip-expired", restored("a1", "b2", "c3"));
+    assertThat(run("restore", "d").out()).isEqualTo("restored: d, 2 entries\n");
+  }
+
+  @Test
+  void aRestoreNamesTheCodingAndTheQuotaThatItLeavesOut() {
+    gateway.on(
+        "GET /mon/retention/d",
+        200,
+        "{\"quota\":5,\"coding\":\"4+2\",\"coding-after\":\"7d\",\"expired\":0}");
+    assertThat(run("backup", "--full").code()).isZero();
+    gateway.on(
+        "POST /mon/coding/e?code=4%2B2&after=7d",
+        409, "{\"code\":\"unsafe-operation\",\"message\":\"too few nodes\"}");
+
+    CommandRun restore = run("restore", "d", "--as", "e");
+
+    assertThat(restore.out()).isEqualTo("restored: e, 1 entries\n");
+    assertThat(restore.warnings())
+        .contains("gets no quota", "without its erasure coding, 4+2 after 7d: too few nodes");
+  }
+
   /** Returns unversioned objects, whose keys are the first letters of their values. */
   private static Entries objects(String... values) {
+    return objects(false, values);
+  }
+
+  private static Entries restored(String... values) {
+    return objects(true, values);
+  }
+
+  private static Entries objects(boolean areRestored, String... values) {
     Entries entries = new Entries();
     for (String value : values) {
+      Attributes put = Attributes.of(EntryKind.VALUE).asNullVersion();
       entries
-          .metadata(Attributes.of(EntryKind.VALUE).asNullVersion().applyTo(Metadata.NONE))
+          .metadata(
+              (areRestored ? put.restoredFrom(Entries.id(value)) : put).applyTo(Metadata.NONE))
           .entry(Entries.id(value), value.substring(0, 1).getBytes(UTF_8), value.getBytes(UTF_8));
     }
     return entries.end("0:9");

@@ -4,6 +4,7 @@ import akka.http.javadsl.model.HttpResponse;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
+import dev.ringo.format.coding.Slot;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Failures;
@@ -19,6 +20,7 @@ import dev.ringo.model.PolicyResult.NotFound;
 import dev.ringo.objects.Bucket;
 import dev.ringo.retention.BucketRules;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.PolicyChange.SetCoding;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
@@ -168,10 +170,13 @@ public record RetentionRequests(RingoClient client) {
 
   static RetentionReply fieldsOf(PolicyResult.Found found) {
     RetentionPolicy policy = found.policy();
+    Optional<SetCoding> coding = policy.bucket().coding().filter(SetCoding::isOn);
     return new RetentionReply(
         policy.retentionTime().map(Age::text),
         policy.retentionBytes(),
         policy.bucket().quota(),
+        coding.map(it -> Slot.codeName(it.k())),
+        coding.map(it -> Age.text(it.after())),
         ifInFuture(policy.lockEnd(), found),
         ifInFuture(policy.complianceEnd(), found),
         policy.holds().stream().map(PercentEncoding::encode).toList(),
