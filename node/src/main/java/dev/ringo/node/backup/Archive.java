@@ -152,13 +152,13 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   /** Opens a small object from a copy in memory. Returns empty unless it is intact. */
   Optional<InputStream> fetch(String object) {
-    try (InputStream file = store.open(OBJECTS + "/" + object)) {
-      byte[] bytes = file.readAllBytes();
+    try {
+      byte[] bytes = store.read(OBJECTS + "/" + object);
       return object.equals(HexFormat.of().formatHex(Digests.sha256().digest(bytes)))
           ? Optional.of(
               Encryption.decode(trusted(object, new ByteArrayInputStream(bytes)), this::key))
           : Optional.empty();
-    } catch (IOException e) {
+    } catch (IOException | CommandFailure e) {
       return Optional.empty();
     }
   }

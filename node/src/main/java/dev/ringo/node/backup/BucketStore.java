@@ -27,8 +27,10 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -163,17 +165,23 @@ final class BucketStore implements Store {
     Path localCopy = incoming().resolve(DOWNLOAD_FILE);
     if (!downloadedName.equals(name)) {
       downloadedName = "";
-      download(name, localCopy);
+      download(
+          name,
+          (response, body) -> Files.copy(body, localCopy, StandardCopyOption.REPLACE_EXISTING));
       downloadedName = name;
     }
     return Files.newInputStream(localCopy);
   }
 
-  private void download(String name, Path file) throws NoSuchFileException {
+  @Override
+  public byte[] read(String name) throws IOException {
+    return download(name, (response, body) -> body.readAllBytes());
+  }
+
+  private <T> T download(String name, ResponseTransformer<GetObjectResponse, T> reader)
+      throws NoSuchFileException {
     try {
-      s3.getObject(
-          get -> get.bucket(bucket).key(prefix + name),
-          (response, body) -> Files.copy(body, file, StandardCopyOption.REPLACE_EXISTING));
+      return s3.getObject(get -> get.bucket(bucket).key(prefix + name), reader);
     } catch (SdkException e) {
       if (isNotFound(e)) {
         throw new NoSuchFileException(prefix + name);

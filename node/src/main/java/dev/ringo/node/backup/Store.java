@@ -40,6 +40,13 @@ interface Store extends AutoCloseable {
   /** Opens a file. Throws a NoSuchFileException if it does not exist. */
   InputStream open(String name) throws IOException;
 
+  /** Reads a small file. Unlike {@link #open}, several threads may call it at once. */
+  default byte[] read(String name) throws IOException {
+    try (InputStream file = open(name)) {
+      return file.readAllBytes();
+    }
+  }
+
   void delete(String name) throws IOException;
 
   @Override
