@@ -52,6 +52,8 @@ final class BucketStoreTest {
     try (InputStream file = store.open("backups/a")) {
       assertThat(file.readAllBytes()).asString(StandardCharsets.UTF_8).isEqualTo(LIST);
     }
+    truncateOnce("GET /bucket/backups/a", bytes);
+    assertThat(store.read("backups/a")).asString(StandardCharsets.UTF_8).isEqualTo(LIST);
   }
 
   @Test
