@@ -20,6 +20,8 @@ import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -178,7 +181,12 @@ final class Archiver {
         part.pieces().removeIf(it -> it.repacked().filter(lost.from()::isBefore).isPresent());
       }
     } while (!diverged.isEmpty());
+    Set<String> known = part.pieces().stream().map(Piece::object).collect(Collectors.toSet());
     List<Gap> gaps = fillGaps(part, new ReadPlan(part.pieces(), checkpoints(part), newest, expiry));
+    if (mayReviveOmittedVersion(part, known)) {
+      part.pieces().removeIf(piece -> piece.repacked().isPresent());
+      gaps = fillGaps(part, new ReadPlan(part.pieces(), Map.of(), newest, expiry));
+    }
     if (!gaps.isEmpty()) {
       String ranges =
           gaps.stream()
@@ -192,6 +200,28 @@ final class Archiver {
       }
       throw cause.withHint(" (at " + ranges + more + ")");
     }
+  }
+
+  /**
+   * Whether a repacked bucket has a new salvaged lock, which can undo the removal of its version.
+   */
+  private boolean mayReviveOmittedVersion(Part part, Set<String> knownObjects) throws IOException {
+    AtomicBoolean isFound = new AtomicBoolean();
+    if (part.pieces().stream().anyMatch(piece -> piece.repacked().isPresent())) {
+      List<Piece> added =
+          part.pieces().stream().filter(it -> !knownObjects.contains(it.object())).toList();
+      new Heads(archive, added)
+          .drain(
+              head -> {
+                Attributes entry = Attributes.of(head.metadata());
+                if (entry.kind() == EntryKind.UPDATE
+                    && !entry.updatesOnlyTags()
+                    && entry.origin().isPresent()) {
+                  isFound.set(true);
+                }
+              });
+    }
+    return isFound.get();
   }
 
   /**

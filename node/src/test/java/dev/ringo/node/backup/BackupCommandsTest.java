@@ -16,6 +16,9 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectLock;
+import dev.ringo.objects.ObjectVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -449,6 +452,32 @@ final class BackupCommandsTest {
     objects("0:4:0000000a", "0:5:0000000b", "x");
     objects("0:1", "0:5:0000000b", "a", "b", "c", "x");
     backup(4);
+    assertThat(keys()).isEqualTo("abcx");
+  }
+
+  @Test
+  void objectsReturnToTheBackupIfASalvagedLockRevivesThem() throws IOException {
+    backUpOverwrites("--keep", "1");
+    ObjectVersion replaced =
+        new ObjectVersion(new ObjectEntry(Entries.id("a"), 0, 0, Metadata.NONE));
+    Attributes hold =
+        ObjectLock.of(replaced)
+            .withLegalHold(true)
+            .applyTo(Attributes.NONE)
+            .asUpdateOf(replaced)
+            .restoredFrom(Entries.id("h"));
+    byte[] salvaged =
+        new Entries()
+            .metadata(hold.applyTo(Metadata.NONE))
+            .entry(Entries.id("h"), "a".getBytes(StandardCharsets.UTF_8), new byte[0])
+            .end("0:7:0000000a")
+            .bytes();
+    gateway.on(
+        "GET /mon/data/d?raw&from=0:6:0000000a", get -> FakeGateway.answer(get, 200, salvaged));
+    objects("0:1", "0:7:0000000a", "a", "b", "c", "x");
+
+    backup(5);
+
     assertThat(keys()).isEqualTo("abcx");
   }
 
