@@ -197,6 +197,11 @@ public record Attributes(Map<String, String> values) {
             .containsAll(withTags(Map.of()).values.keySet());
   }
 
+  /** Returns the names of the attributes that an update sets. */
+  Set<String> updatedNames() {
+    return NONE.updatedBy(this).values.keySet();
+  }
+
   /** Returns the attributes of a version after an update. */
   Attributes updatedBy(Attributes update) {
     Attributes base = update.values.containsKey(REPLACES_TAGS) ? withTags(Map.of()) : this;

@@ -2,6 +2,7 @@ package dev.ringo.objects;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -69,6 +70,24 @@ public record ObjectLock(
 
   public boolean isHeld() {
     return legalHold.orElse(false);
+  }
+
+  /** Returns the end of the retention in compliance mode; 1970 if there is none. */
+  public Instant complianceEnd() {
+    return retention
+        .filter(it -> it.mode() == Retention.Mode.COMPLIANCE)
+        .map(Retention::until)
+        .orElse(Instant.EPOCH);
+  }
+
+  /**
+   * Whether an update sets a lock and nothing else, and raises its revision without an overflow.
+   */
+  static boolean isPlainChange(Attributes update) {
+    long revision = revisionOf(update);
+    return revision > 0
+        && revision < Integer.MAX_VALUE
+        && Set.of(MODE, UNTIL, HOLD, REVISION).containsAll(update.updatedNames());
   }
 
   /** Whether there is a hold or a retention, even one that has ended. */

@@ -73,7 +73,10 @@ public final class Appender {
     WRITER_WITH_UNUSED_KEYS,
     /** Like {@link #NEW}, and no other put has used the entries' idempotency keys. */
     @CodecTag(4)
-    NEW_WITH_UNUSED_KEYS;
+    NEW_WITH_UNUSED_KEYS,
+    /** The mirror of a standby; see {@link #appendAfter}. */
+    @CodecTag(5)
+    MIRROR;
 
     public static Origin ofWriter(boolean isNew, boolean hasUnusedKeys) {
       if (hasUnusedKeys) {
@@ -266,6 +269,31 @@ public final class Appender {
     }
     onAppended(WrittenEntry.append(ownership, entries, items));
     return new Outcome(statuses, ids, maxIndex, horizon, earlierChunks);
+  }
+
+  /**
+   * Appends all entries with the ids that they have, or none. They are refused as {@link
+   * PutStatus#CONFLICT} unless the log ends at an index, so a repetition appends nothing.
+   *
+   * @return an outcome with one status for all entries
+   * @throws DamagedEntryException if an entry is damaged
+   */
+  public Outcome appendAfter(long index, byte[] entries) {
+    List<Item> items = new ArrayList<>();
+    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
+      items.add(item(scan));
+    }
+    long last = ownership.log().last();
+    PutStatus status = last == index ? admission(entries.length) : PutStatus.CONFLICT;
+    if (status == PutStatus.STORED) {
+      for (Item item : items) {
+        item.isNew = true;
+        item.index = ++last;
+        remember(item, chunk.now());
+      }
+      onAppended(WrittenEntry.append(ownership, entries, items));
+    }
+    return new Outcome(new PutStatus[] {status}, new long[0], last, 0, Map.of());
   }
 
   private PutStatus admission(int bytes) {

@@ -10,6 +10,7 @@ import dev.ringo.retention.PolicyChange.SetGrants;
 import dev.ringo.retention.PolicyChange.SetLifecycle;
 import dev.ringo.retention.PolicyChange.SetQuota;
 import dev.ringo.retention.PolicyChange.SetRegion;
+import dev.ringo.retention.PolicyChange.SetStandby;
 import dev.ringo.retention.PolicyChange.SetTags;
 import dev.ringo.retention.PolicyChange.SetVersioning;
 import java.time.Instant;
@@ -107,6 +108,11 @@ public record BucketSettings(PSortedSet<Flag> flags, List<BucketSetting> values)
     return find(SetCoding.class, values);
   }
 
+  /** Returns empty unless the domain is or was a standby. */
+  public Optional<SetStandby> standby() {
+    return find(SetStandby.class, values);
+  }
+
   public BucketRules rules() {
     return new BucketRules(
         get(SetCors.class).rules(), get(SetLifecycle.class).rules(), get(SetGrants.class).rules());
@@ -123,6 +129,12 @@ public record BucketSettings(PSortedSet<Flag> flags, List<BucketSetting> values)
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns all settings that have a value, including the defaults. */
+  Stream<BucketSetting> withDefaults() {
+    return Stream.concat(
+        values.stream(), DEFAULTS.stream().filter(it -> find(it.getClass(), values).isEmpty()));
   }
 
   BucketSettings withFlag(Flag flag) {

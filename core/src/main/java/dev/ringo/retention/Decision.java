@@ -25,6 +25,12 @@ public enum Decision {
   /** Object lock forbids expiry, and the deletion of a domain that may have objects. */
   OBJECT_LOCK,
 
+  /** The domain is a standby, which gets its settings from its source. */
+  STANDBY,
+  /** The domain is not a standby, and only a new one can become one. */
+  NOT_STANDBY,
+  /** Some nodes run a release that does not know the change. */
+  OLD_FORMAT,
   /** A domain that was to be deleted only if empty has values, or is about to get one. */
   NOT_EMPTY,
 

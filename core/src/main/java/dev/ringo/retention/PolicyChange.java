@@ -245,4 +245,14 @@ public sealed interface PolicyChange {
       return k > 0;
     }
   }
+
+  /**
+   * Makes a new domain a standby, which only a mirror writes, or promotes it for good. The mirror
+   * repeats {@link #ON} with each of its changes, so that none is applied after the promotion.
+   */
+  @CodecTag(19)
+  record SetStandby(boolean isOn) implements BucketSetting {
+    public static final SetStandby ON = new SetStandby(true);
+    public static final SetStandby OFF = new SetStandby(false);
+  }
 }

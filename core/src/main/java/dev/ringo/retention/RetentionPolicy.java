@@ -148,6 +148,11 @@ public record RetentionPolicy(
     return bucket.has(BucketSettings.Flag.USED);
   }
 
+  /** Whether only a mirror may write the domain. */
+  public boolean isStandby() {
+    return bucket.standby().filter(PolicyChange.SetStandby::isOn).isPresent();
+  }
+
   /** See {@link PolicyChange#OBJECT_LOCK}. */
   public boolean hasObjectLock() {
     return bucket.has(BucketSettings.Flag.OBJECT_LOCK);

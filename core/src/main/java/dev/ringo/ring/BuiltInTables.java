@@ -17,7 +17,10 @@ public final class BuiltInTables {
   /** Starts the names of the empty domains that stand for targets missing from {@link #BACKUPS}. */
   public static final String PENDING_BACKUP_PREFIX = BACKUPS + "-pending.";
 
-  public static final List<DomainName> ALL = List.of(ROOTS, BACKUPS);
+  /** When each standby was last level with its source. */
+  public static final DomainName STANDBYS = DomainName.of("ringo.standbys");
+
+  public static final List<DomainName> ALL = List.of(ROOTS, BACKUPS, STANDBYS);
 
   /** Reserved: backups store the access tokens as a table of this name. */
   public static final DomainName TOKENS = DomainName.of("ringo.tokens");

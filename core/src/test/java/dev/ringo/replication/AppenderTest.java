@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.Arrival;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -102,6 +103,22 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
     assertThat(appender.put(entry, Origin.WRITER).statuses()).containsExactly(PutStatus.STORED);
     assertThat(appender.put(restored, Origin.WRITER).statuses())
         .containsExactly(PutStatus.FORGOTTEN);
+  }
+
+  @Test
+  void mirroredEntriesKeepAnyIdsButFollowOnlyTheEndOfTheLog() {
+    known.raiseHorizon(100);
+    long end = ownership.log().last();
+    byte[] entries = ByteArrays.concat(List.of(entry(1, 'a'), entry(1, 'b')));
+
+    assertThat(appender.appendAfter(end + 1, entries).statuses())
+        .containsExactly(PutStatus.CONFLICT);
+    assertThat(appender.appendAfter(end, entries).statuses()).containsExactly(PutStatus.STORED);
+    Appender.Outcome repeated = appender.appendAfter(end, entries);
+
+    assertThat(repeated.statuses()).containsExactly(PutStatus.CONFLICT);
+    assertThat(repeated.maxIndex()).as("the reply waits for the first attempt").isEqualTo(end + 2);
+    assertThat(ownership.log().last()).isEqualTo(end + 2);
   }
 
   @Override

@@ -29,6 +29,8 @@ import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
 import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.node.cli.table.TableCommand;
+import dev.ringo.node.mirror.MirrorCommand;
+import dev.ringo.node.mirror.PromoteCommand;
 import dev.ringo.node.server.ConfigCommand;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeLog;
@@ -94,6 +96,7 @@ public final class Main {
               "create domains replicas coding quota retention delete erase erasures token"),
           new Group("Move data", "import export cat tail notify"),
           new Group("Back up", "backup backups verify-backup restore"),
+          new Group("Keep a second site", "mirror promote"),
           new Group("Watch and change the cluster", "status jobs ring scrub clock leave"),
           new Group("Recover from a loss", "forget accept-loss confirm-recovery salvage"),
           new Group("Verify", "prove check-proof verify info"),
@@ -166,6 +169,8 @@ public final class Main {
       case "notify" -> NotifyCommand.class;
       case "backup" -> BackupCommand.class;
       case "restore" -> RestoreCommand.class;
+      case "mirror" -> MirrorCommand.class;
+      case "promote" -> method(PromoteCommand.class, name);
       case "salvage" -> SalvageCommand.class;
       case "prove" -> ProveCommand.class;
       case "check-proof" -> CheckProofCommand.class;

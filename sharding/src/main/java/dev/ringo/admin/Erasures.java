@@ -217,7 +217,9 @@ public record Erasures(
 
   private void checkLocks(PolicyResult.Found found, byte[] key) {
     Decision allowed = found.policy().checkRemoval(Optional.of(key), found.now());
-    if (allowed == Decision.UNAVAILABLE || log.image().cluster().isRecoveryUnconfirmed()) {
+    if (found.policy().isStandby()) {
+      throw new ReadException(Failure.STANDBY);
+    } else if (allowed == Decision.UNAVAILABLE || log.image().cluster().isRecoveryUnconfirmed()) {
       throw new ReadException(Refusals.ofPause(catalog).orElse(Refusals.of(Decision.UNAVAILABLE)));
     } else if (allowed != Decision.DONE) {
       throw new ReadException(Refusals.of(allowed, found.policy(), Optional.of(key)));
@@ -386,7 +388,14 @@ public record Erasures(
   /** Checks before anything is removed, so the erasures in flight can exceed the limit. */
   private void checkCapacity(ChunkInfo chunk, Target target) {
     ErasuresImage known = log.image().erasures();
-    if (known.size() >= maxRecords && known.find(chunk.domain(), target.id(chunk)).isEmpty()) {
+    if (known.find(chunk.domain(), target.id(chunk)).isEmpty()) {
+      checkCapacity();
+    }
+  }
+
+  /** Throws a {@link ReadException} if the cluster accepts no further erasures. */
+  public void checkCapacity() {
+    if (log.image().erasures().size() >= maxRecords) {
       throw new ReadException(
           new Failure(
               Failure.Reason.FULL,

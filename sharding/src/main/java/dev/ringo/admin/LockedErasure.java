@@ -6,7 +6,6 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.TimeSpan;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.model.FailedResult;
@@ -16,12 +15,9 @@ import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.Upload;
-import dev.ringo.objects.search.DomainIndex;
 import dev.ringo.objects.search.EntryFilter;
 import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeyHistory;
-import dev.ringo.objects.search.KeySearch;
-import dev.ringo.objects.search.Positions;
 import dev.ringo.request.Deadlines;
 import dev.ringo.request.admin.DomainChanges;
 import dev.ringo.request.admin.Fences;
@@ -146,11 +142,10 @@ final class LockedErasure {
     CompletionStage<Void> checked =
         catalog.policy(domain).hasObjectLock()
             ? forEachPage(
-                Positions.ALL,
                 page -> completedFuture(page).thenAccept(versions -> versions.forEach(check)))
             : completedFuture(null);
     return checked.thenCompose(
-        done -> forEachPage(Positions.ALL, page -> removals(now).removeInOrder(page, check)));
+        done -> forEachPage(page -> removals(now).removeInOrder(page, check)));
   }
 
   private static Consumer<ObjectVersion> lockCheck(LockTime now) {
@@ -159,29 +154,19 @@ final class LockedErasure {
 
   /** Goes from the oldest version to the newest, so that no old one becomes the current one. */
   private CompletionStage<Void> forEachPage(
-      Positions range, Function<List<ObjectVersion>, CompletionStage<Void>> action) {
-    int size = VersionRemovals.MAX_VERSIONS;
-    if (deadline - System.nanoTime() <= 0) {
-      throw new ReadException(TOO_MANY_VERSIONS);
-    }
+      Function<List<ObjectVersion>, CompletionStage<?>> action) {
     return log()
-        .query(
-            domain,
-            key,
-            history ->
-                history
-                    .versions(TimeSpan.ALWAYS, range, KeySearch.Order.OLDEST_FIRST, size)
-                    .thenCompose(log().index(domain)::describe))
-        .thenCompose(
-            page ->
-                action
-                    .apply(page.stream().map(DomainIndex.Described::version).toList())
-                    .thenCompose(
-                        done ->
-                            page.size() < size
-                                ? completedFuture(null)
-                                : forEachPage(
-                                    range.from(page.get(size - 1).head().position() + 1), action)));
+        .allVersions(domain, key)
+        .mapAsync(
+            1,
+            page -> {
+              if (deadline - System.nanoTime() <= 0) {
+                throw new ReadException(TOO_MANY_VERSIONS);
+              }
+              return action.apply(page).thenApply(done -> page);
+            })
+        .run(system)
+        .thenAccept(done -> {});
   }
 
   /** An upload could otherwise become a locked version whose parts are erased. */

@@ -15,6 +15,8 @@ record LocalBuckets(Catalog catalog, ClusterView view) {
     return catalog
         .find(name)
         .filter(entry -> catalog.policy(name).marksBucket() && isPlacedHere(entry))
+        // A standby gets the deletions of its source.
+        .filter(entry -> !catalog.policy(name).isStandby())
         .map(entry -> new Bucket(name, catalog.policy(name)));
   }
 

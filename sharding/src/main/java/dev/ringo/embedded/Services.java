@@ -87,6 +87,10 @@ import dev.ringo.request.write.NativePuts;
 import dev.ringo.request.write.Puts;
 import dev.ringo.request.write.RestoreGuard;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.standby.MirrorReads;
+import dev.ringo.standby.StandbyLag;
+import dev.ringo.standby.StandbyLog;
+import dev.ringo.standby.Standbys;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -121,6 +125,7 @@ public final class Services implements Extension {
   private final ObjectStore objects;
   private final Proofs proofs;
   private final RingoClient client;
+  private final Standbys standbys;
   private final Optional<ReconcileScheduler> reconciler;
   private final DiskMonitor disks;
 
@@ -239,6 +244,18 @@ public final class Services implements Extension {
         new ClusterClient(
             view, rpc, catalog, infos, tables, nativePuts, nativeReads, changes, erasures, status);
 
+    standbys =
+        new Standbys(
+            system,
+            log,
+            clock,
+            catalog,
+            changes,
+            fences,
+            erasures,
+            new StandbyLog(system, log, clock, catalog, requests, puts, objectLog),
+            new MirrorReads(system, log, catalog, objectLog),
+            new StandbyLag(system, log, clock, catalog, client));
     reconciler = host.map(any -> startReconciler());
     host.ifPresent(it -> startMaintenance(it, status));
 
@@ -386,6 +403,10 @@ public final class Services implements Extension {
 
   public ObjectStore objects() {
     return objects;
+  }
+
+  public Standbys standbys() {
+    return standbys;
   }
 
   public Proofs proofs() {

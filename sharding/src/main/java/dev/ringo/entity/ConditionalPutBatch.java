@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link PutBatch} in which some entries have conditions, or all may destroy versions. */
+/**
+ * A {@link PutBatch} in which some entries have conditions, or all may destroy versions. The batch
+ * of a mirror has one condition: the end of the log.
+ */
 public record ConditionalPutBatch(
     PutBatch batch, List<Optional<PutCondition>> conditions, Optional<Instant> unlockedAt)
     implements PutRequest, DataMessage {

@@ -158,20 +158,14 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   private void put(PutRequest request) {
     PutBatch put = request.batch();
-
+    if (put.origin() == Appender.Origin.MIRROR && !catalog.policy(info.domain()).isStandby()) {
+      put.replyTo().tell(PutReply.of(put, chunk.self(), PutStatus.CONFLICT));
+      return;
+    }
     loadEarlierKeys();
     Appender.Outcome outcome;
     try {
-      outcome =
-          appender.put(
-              put.entries(),
-              put.origin(),
-              request.conditions(),
-              entry ->
-                  request
-                      .unlockedAt()
-                      .filter(time -> gate.protects(entry.key(), time))
-                      .isPresent());
+      outcome = append(request);
     } catch (DamagedEntryException e) {
       chunk.actor().getLog().warn("A put to {} is refused: {}", info.id(), e.getMessage());
       put.replyTo().tell(PutReply.of(put, chunk.self(), PutStatus.DAMAGED));
@@ -188,6 +182,18 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
           new Condition(outcome.maxIndex(), put.all(), 0),
           () -> transport.tell(put.replyTo(), reply));
     }
+  }
+
+  private Appender.Outcome append(PutRequest request) {
+    PutBatch put = request.batch();
+    if (put.origin() == Appender.Origin.MIRROR) {
+      return appender.appendAfter(request.conditions().get(0).orElseThrow().index(), put.entries());
+    }
+    return appender.put(
+        put.entries(),
+        put.origin(),
+        request.conditions(),
+        entry -> request.unlockedAt().filter(time -> gate.protects(entry.key(), time)).isPresent());
   }
 
   /** An owner that starts after the confirmation reads the fence from the catalog. */

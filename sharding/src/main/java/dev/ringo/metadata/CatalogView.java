@@ -40,6 +40,7 @@ class CatalogView {
   private final Map<String, DomainName> publicByName = new ConcurrentSkipListMap<>();
   private final Set<DomainName> withQuotas = ConcurrentHashMap.newKeySet();
   private final Set<DomainName> withCoding = ConcurrentHashMap.newKeySet();
+  private final Set<DomainName> standbys = ConcurrentHashMap.newKeySet();
   private final ChunkStates states = new ChunkStates();
   private volatile DomainsImage domains = DomainsImage.EMPTY;
 
@@ -130,6 +131,11 @@ class CatalogView {
         withCoding.add(internalName);
       } else {
         withCoding.remove(internalName);
+      }
+      if (policy(internalName).isStandby()) {
+        standbys.add(internalName);
+      } else {
+        standbys.remove(internalName);
       }
       domainListeners.forEach(listener -> listener.accept(internalName));
     }
@@ -263,6 +269,11 @@ class CatalogView {
   /** Returns the internal names of the domains for which erasure coding was ever set. */
   public List<DomainName> withCoding() {
     return List.copyOf(withCoding);
+  }
+
+  /** Returns the internal names of the standbys. */
+  public List<DomainName> standbys() {
+    return List.copyOf(standbys);
   }
 
   /** Returns the sorted names of the buckets in which anybody may read something. */

@@ -50,6 +50,12 @@ public record Failure(Reason reason, String message) {
   public static final Failure REMOVAL_PAUSED =
       new Failure(Reason.UNAVAILABLE, "removal is paused: " + MetadataLog.UNCONFIRMED_RECOVERY);
 
+  /** The failure of a write that does not come from the domain's mirror. */
+  public static final Failure STANDBY =
+      new Failure(
+          Reason.LOCKED,
+          "this is a standby, which only its mirror writes: write to the source, or run 'ringo promote'");
+
   private static final int MAX_NAMES = 5;
 
   /**

@@ -47,6 +47,13 @@ public final class Refusals {
           new Failure(
               Reason.INVALID,
               "erasure coding needs a replica count of 3, which cannot change once coding was set");
+      case STANDBY -> Failure.STANDBY;
+      case NOT_STANDBY ->
+          new Failure(
+              Reason.LOCKED,
+              "the target is not a standby, because it was promoted or created there. It is never overwritten: to mirror again, delete it");
+      case OLD_FORMAT ->
+          new Failure(Reason.INVALID, "a standby needs release 0.3.0 on all nodes of its cluster");
       case CONFLICT -> new Failure(Reason.BUSY, "the policy is being changed by others: try again");
       case NOT_EMPTY -> new Failure(Reason.KEY_EXISTS, "the domain is not empty");
       case TOO_MANY_HOLDS ->

@@ -225,7 +225,8 @@ final class GoldenSamples {
             Appender.Origin.WRITER,
             Appender.Origin.NEW,
             Appender.Origin.WRITER_WITH_UNUSED_KEYS,
-            Appender.Origin.NEW_WITH_UNUSED_KEYS),
+            Appender.Origin.NEW_WITH_UNUSED_KEYS,
+            Appender.Origin.MIRROR),
         origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
     samples.put(
         "conditional-put",

@@ -59,6 +59,11 @@ public record Erasure(DomainName domain, String id, long upTo, long timeMillis) 
         : Optional.of(new EntryId(Long.parseUnsignedLong(id.substring(at + 1), 16)));
   }
 
+  /** Whether it covers an entry of its key. */
+  public boolean covers(EntryId entry) {
+    return entryIn(id).map(entry::equals).orElse(entry.seconds() <= upTo);
+  }
+
   public boolean isOfOneEntry() {
     return id.indexOf(SEPARATOR) >= 0;
   }

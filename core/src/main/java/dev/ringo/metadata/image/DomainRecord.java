@@ -6,6 +6,7 @@ import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.StandbyPolicy;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -77,6 +78,9 @@ public sealed interface DomainRecord extends MetadataRecord {
               && domains.current(domain().baseName()).equals(domain());
       if (!RetentionPolicy.NONE.with(policy).allowsReplicaCount(first.replicationFactor())) {
         return Decision.CODING;
+      } else if (image.formatVersion() < FormatVersion.RELEASE_0_3
+          && policy.stream().anyMatch(PolicyChange.SetStandby.class::isInstance)) {
+        return Decision.OLD_FORMAT;
       }
       return isFree ? RetentionPolicy.NONE.check(policy) : Decision.CONFLICT;
     }
@@ -178,8 +182,11 @@ public sealed interface DomainRecord extends MetadataRecord {
     }
 
     private Decision checkAgainst(DomainImage found) {
+      Decision byRole = StandbyPolicy.check(found.policy(), changes);
       if (found.first().isTable()) {
         return Decision.OTHER_KIND;
+      } else if (byRole != Decision.DONE) {
+        return byRole;
       } else if (!found.policy().with(changes).allowsReplicaCount(found.replicaCount())) {
         return Decision.CODING;
       }

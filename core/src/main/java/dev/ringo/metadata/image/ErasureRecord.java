@@ -53,6 +53,19 @@ public sealed interface ErasureRecord extends MetadataRecord {
     }
   }
 
+  /**
+   * Adds the erasures of a source to its standby, whose compliance locks the sender has checked.
+   */
+  @CodecTag(66)
+  record Mirror(DomainName domain, List<Erasure> erasures) implements ErasureRecord {
+    @Override
+    public Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
+      return image.domains().policy(domain).isStandby() && !image.cluster().isRecoveryUnconfirmed()
+          ? new Reinstate(erasures).applyTo(image, offset)
+          : Optional.empty();
+    }
+  }
+
   /** Adds erasures that a node has applied and the log has lost, regardless of later locks. */
   @CodecTag(65)
   record Reinstate(List<Erasure> erasures) implements ErasureRecord {

@@ -65,7 +65,8 @@ public record ErasuresImage(PSortedMap<String, OfDomain> domains) {
     }
   }
 
-  private OfDomain of(DomainName domain) {
+  /** Returns the same object until the domain gets another erasure. */
+  public OfDomain of(DomainName domain) {
     return domains.getOrDefault(domain.latin1(), OfDomain.EMPTY);
   }
 
@@ -106,12 +107,12 @@ public record ErasuresImage(PSortedMap<String, OfDomain> domains) {
   }
 
   public Stream<Erasure> all() {
-    return domains.keySet().stream()
-        .map(DomainName::new)
-        .flatMap(
-            domain ->
-                of(domain).erasures.entrySet().stream()
-                    .map(it -> it.getValue().of(domain, it.getKey().toString())));
+    return domains.keySet().stream().map(DomainName::new).flatMap(this::allOf);
+  }
+
+  public Stream<Erasure> allOf(DomainName domain) {
+    return of(domain).erasures.entrySet().stream()
+        .map(it -> it.getValue().of(domain, it.getKey().toString()));
   }
 
   /** Whether a domain has any erasure. */

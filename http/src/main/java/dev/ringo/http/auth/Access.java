@@ -245,7 +245,11 @@ public record Access(Tokens tokens) {
   private HttpResponse onReply(
       Call call, RequiredPermission required, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
-    if (required.permission().filter(Permission.ADMIN::equals).isPresent() && !call.isGet()) {
+    // Nor are the entries of a mirror, whose URIs may have keys.
+    boolean isMirrored = call.route() == Route.MIRROR && call.parameters().flag("after");
+    if (required.permission().filter(Permission.ADMIN::equals).isPresent()
+        && !call.isGet()
+        && !isMirrored) {
       audit(holder.name(), call, reply);
     }
     return call.is(HttpMethods.HEAD) ? reply : chargeReply(holder, reply);

@@ -44,6 +44,8 @@ public record Call(
   public static final String CODING = "/mon/coding";
   public static final String REPAIR = "/mon/repair";
   public static final String PROOFS = "/mon/proofs";
+  public static final String MIRROR = "/mon/mirror";
+  public static final String PROMOTE = "/mon/promote";
 
   /** The parameter that restores entries with their ids, which requires the admin permission. */
   public static final String RESTORE = "restore";

@@ -13,6 +13,7 @@ import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.monitoring.CodingReports;
 import dev.ringo.monitoring.Quotas;
+import dev.ringo.standby.Standbys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,6 +36,7 @@ public record GatewayContext(
     Quotas quotas,
     CodingReports coding,
     Proofs proofs,
+    Standbys standbys,
     HostNames names,
     Budgets budgets,
     FailedDownloads failedDownloads,
@@ -58,6 +60,7 @@ public record GatewayContext(
         quotas,
         coding,
         proofs,
+        standbys,
         names,
         others,
         failedDownloads,

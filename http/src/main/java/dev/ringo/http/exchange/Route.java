@@ -34,6 +34,9 @@ public enum Route {
   REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),
   CODING("/mon/coding/<domain>", GET, HEAD, POST),
   REPAIR("/mon/repair/<domain>", POST),
+  MIRRORS("/mon/mirror", GET, HEAD, POST),
+  MIRROR("/mon/mirror/<domain>/<resource>", GET, HEAD, POST),
+  PROMOTE("/mon/promote/<domain>", POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
   /** The S3 operations, each of which checks its own permission. */
@@ -77,6 +80,8 @@ public enum Route {
           Call.TOKENS,
           BuiltInTables.ROOTS,
           Call.PROOFS,
+          BuiltInTables.STANDBYS,
+          "/mon/ring/health",
           BuiltInTables.BACKUPS,
           Call.TABLES + "/" + BuiltInTables.BACKUPS);
 
@@ -112,6 +117,10 @@ public enum Route {
       return CODING;
     } else if (isNamed(path, Call.REPAIR) && !hasMore(path, Call.REPAIR)) {
       return REPAIR;
+    } else if (isNamed(path, Call.MIRROR) && hasMore(path, Call.MIRROR)) {
+      return MIRROR;
+    } else if (isNamed(path, Call.PROMOTE) && !hasMore(path, Call.PROMOTE)) {
+      return PROMOTE;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
@@ -178,6 +187,9 @@ public enum Route {
           REPLICA_COUNT,
           CODING,
           REPAIR,
+          MIRRORS,
+          MIRROR,
+          PROMOTE,
           STATE,
           PROOF,
           ERASURES,
@@ -201,7 +213,18 @@ public enum Route {
   /** Whether requests read or write values, rather than monitor or administer the cluster. */
   public boolean isForData() {
     return switch (this) {
-      case DOMAIN, VALUES, VERSIONS, REPAIR, S3, TABLE, ENTRY, STATE, PROOF, CLUSTER_EVENTS -> true;
+      case DOMAIN,
+          VALUES,
+          VERSIONS,
+          REPAIR,
+          MIRROR,
+          S3,
+          TABLE,
+          ENTRY,
+          STATE,
+          PROOF,
+          CLUSTER_EVENTS ->
+          true;
       default -> false;
     };
   }
@@ -227,6 +250,9 @@ public enum Route {
       case REPLICA_COUNT -> ofName(call, Call.REPLICA_COUNT, ADMIN);
       case CODING -> ofName(call, Call.CODING, ADMIN);
       case REPAIR -> ofName(call, Call.REPAIR, ADMIN);
+      case MIRRORS -> RequiredPermission.TOKEN;
+      case MIRROR -> ofName(call, Call.MIRROR, ADMIN);
+      case PROMOTE -> ofName(call, Call.PROMOTE, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

@@ -177,6 +177,7 @@ public final class Gateway {
             services.quotas(),
             services.coding(),
             services.proofs(),
+            services.standbys(),
             names,
             settings.budgets(),
             new FailedDownloads(services.reads()::mayLackFragments),

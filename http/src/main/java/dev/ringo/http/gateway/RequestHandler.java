@@ -80,7 +80,12 @@ final class RequestHandler implements PortHandler {
     this.tokens = new TokenRequests(known, uploads);
     this.metrics = metrics;
     this.monitoring =
-        new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
+        new Monitoring(
+            context.client(),
+            context.standbys().lag()::states,
+            metrics,
+            known.areEnabled(),
+            system.settings().config());
 
     AccessKeys keys = new AccessKeys(access);
     boolean isTls = Certificates.of(system.settings().config()).isPresent();
@@ -215,6 +220,7 @@ final class RequestHandler implements PortHandler {
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES, VERSIONS -> own.domains().of(call);
       case REPAIR -> own.domains().repair(call);
+      case MIRRORS, MIRROR, PROMOTE -> own.mirrors().of(call);
       case TABLE, ENTRY -> own.tables().of(call);
       case S3 -> bridge.of(call);
       case RETENTION -> retention.of(call);

@@ -3,6 +3,7 @@ package dev.ringo.http.gateway;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.gateway.data.DomainRequests;
+import dev.ringo.http.gateway.data.MirrorRequests;
 import dev.ringo.http.gateway.data.ProofRequests;
 import dev.ringo.http.gateway.data.TableRequests;
 import dev.ringo.http.management.BucketMetrics;
@@ -24,6 +25,7 @@ final class TokenShares {
   record Handlers(
       Uploads uploads,
       DomainRequests domains,
+      MirrorRequests mirrors,
       TableRequests tables,
       ProofRequests proofs,
       ClusterManagement management,
@@ -56,6 +58,7 @@ final class TokenShares {
     return new Handlers(
         new Uploads(context),
         new DomainRequests(context, metrics::requestsFor),
+        new MirrorRequests(context),
         new TableRequests(context),
         new ProofRequests(context.proofs(), context.budgets().replies()),
         new ClusterManagement(context),

@@ -7,6 +7,7 @@ import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.log.AccessLog;
+import dev.ringo.http.reply.HealthReply;
 import dev.ringo.job.JobStatus;
 import dev.ringo.model.NodeStatus;
 import dev.ringo.model.RemovalStatus;
@@ -46,6 +47,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Metrics for Prometheus: the gateway's requests, the storage of this node, the health of the
@@ -348,7 +350,10 @@ public final class Metrics {
 
   /** Replies in the format that the request accepts: the one of Prometheus or OpenMetrics. */
   CompletionStage<HttpResponse> reply(
-      Call call, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
+      Call call,
+      CompletionStage<Optional<Instant>> lastBackup,
+      CompletionStage<Optional<HealthReply.Standby>> standby,
+      Duration timeout) {
     return client
         .health(timeout)
         .thenCombine(
@@ -373,7 +378,14 @@ public final class Metrics {
                       .toList();
               return ExpositionFormats.init().findWriter(call.header("Accept").orElse(""));
             })
-        .thenCombine(buckets.collect(call.caller(), timeout), this::text);
+        .thenCombine(
+            buckets
+                .collect(call.caller(), timeout)
+                .thenCombine(
+                    standby,
+                    (series, lag) ->
+                        Stream.concat(series.stream(), StandbyReplies.metrics(lag)).toList()),
+            this::text);
   }
 
   private void set(ClusterHealth health, Optional<NodeStats> node) {

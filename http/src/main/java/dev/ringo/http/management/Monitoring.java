@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.reply.HealthReply;
 import dev.ringo.http.reply.LeaveReply;
 import dev.ringo.model.LeaveStatus;
 import dev.ringo.model.ReadException;
@@ -23,6 +24,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
+import dev.ringo.standby.StandbyLag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 public final class Monitoring {
@@ -49,6 +52,7 @@ public final class Monitoring {
   private final String certificates;
   private final Optional<Certificates> tls;
   private final LastBackup lastBackup;
+  private final Supplier<CompletionStage<List<StandbyLag.State>>> standbys;
   private final Console console = new Console();
 
   /**
@@ -56,8 +60,14 @@ public final class Monitoring {
    *
    * @param hasTokens whether other requests need a token
    */
-  public Monitoring(RingoClient client, Metrics metrics, boolean hasTokens, Config config) {
+  public Monitoring(
+      RingoClient client,
+      Supplier<CompletionStage<List<StandbyLag.State>>> standbys,
+      Metrics metrics,
+      boolean hasTokens,
+      Config config) {
     this.client = client;
+    this.standbys = standbys;
     this.metrics = metrics;
     this.replicas = new ReplicaRequests(client);
     this.certificates = config.getString("ringo.tls.directory");
@@ -75,7 +85,7 @@ public final class Monitoring {
     Duration timeout = call.timeout(Timeouts::monitoring);
     boolean detail = call.parameters().flag("detail");
     return switch (call.route()) {
-      case METRICS -> () -> metrics.reply(call, lastBackup.time(), timeout);
+      case METRICS -> () -> metrics.reply(call, lastBackup.time(), standbyFor(call), timeout);
       case ALIVE -> Operation.reply(Replies.ALIVE);
       case READY -> () -> ready(timeout);
       case OPEN_API -> Operation.reply(Replies.OPEN_API);
@@ -89,7 +99,8 @@ public final class Monitoring {
         int spans = call.parameters().spans(span);
         yield () -> status.load(span, spans, timeout);
       }
-      case HEALTH -> () -> status.health(call.caller(), lastBackup.time(), timeout);
+      case HEALTH ->
+          () -> status.health(call.caller(), lastBackup.time(), standbyFor(call), timeout);
       case JOBS ->
           () ->
               client
@@ -127,6 +138,10 @@ public final class Monitoring {
                           ErrorCode.NO_SUCH_PATH.reply(
                               "Paths are " + String.join(", ", Route.paths()) + ".")));
     };
+  }
+
+  private CompletionStage<Optional<HealthReply.Standby>> standbyFor(Call call) {
+    return standbys.get().thenApply(states -> StandbyReplies.of(states, call.caller()));
   }
 
   /** Requires a header that browsers do not send for pages of other sites. */

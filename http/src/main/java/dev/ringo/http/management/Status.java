@@ -211,13 +211,23 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
 
   /** Returns the health of the cluster, and names only domains that the caller may read. */
   public CompletionStage<HttpResponse> health(
-      Caller caller, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
+      Caller caller,
+      CompletionStage<Optional<Instant>> lastBackup,
+      CompletionStage<Optional<HealthReply.Standby>> standby,
+      Duration timeout) {
     return client
         .health(timeout)
-        .thenCombine(lastBackup, (found, backup) -> Replies.ok(health(found, backup, caller)));
+        .thenCompose(
+            found ->
+                lastBackup.thenCombine(
+                    standby, (backup, lag) -> Replies.ok(health(found, backup, lag, caller))));
   }
 
-  private HealthReply health(ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
+  private HealthReply health(
+      ClusterHealth health,
+      Optional<Instant> lastBackup,
+      Optional<HealthReply.Standby> standby,
+      Caller caller) {
     RemovalStatus removal = client.removalStatus();
     return new HealthReply(
         health.state().label(),
@@ -240,6 +250,7 @@ public record Status(RingoClient client, boolean isInsecure, Optional<Integer> s
         rebuild(health.rebuild(), caller),
         health.certificate().map(Status::certificate),
         lastBackup.map(Status::backup),
+        standby,
         isInsecure,
         losses(health, caller),
         readable(client.publicBuckets(), caller),

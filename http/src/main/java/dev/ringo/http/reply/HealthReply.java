@@ -30,6 +30,7 @@ public record HealthReply(
     Rebuild rebuild,
     Optional<Certificate> certificate,
     Optional<Backup> backup,
+    Optional<Standby> standby,
     @JsonInclude(NON_DEFAULT) boolean insecure,
     @JsonUnwrapped Losses losses,
     @JsonInclude(NON_EMPTY) List<String> publicBuckets,
@@ -106,4 +107,20 @@ public record HealthReply(
   public record Certificate(String node, String expires, long secondsLeft) {}
 
   public record Backup(String time, long ageSeconds) {}
+
+  /**
+   * The standbys of this cluster.
+   *
+   * @param slowest the one with the highest lag
+   * @param lagSeconds its lag; empty if it has never been level with its source
+   * @param stopped the number of domains whose mirror has stopped, of which some are named
+   */
+  public record Standby(
+      long domains,
+      Optional<String> slowest,
+      Optional<Double> lagSeconds,
+      long stopped,
+      List<MirrorProblem> problems) {}
+
+  public record MirrorProblem(String domain, String reason) {}
 }

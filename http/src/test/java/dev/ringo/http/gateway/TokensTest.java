@@ -184,7 +184,13 @@ final class TokensTest {
   void aLeavingNodeNamesItsChunksOnlyToThoseWhoMayReadAll() {
     FakeRingo leaving = new FakeRingo();
     leaving.leave();
-    Monitoring monitoring = new Monitoring(leaving, null, true, node.system.settings().config());
+    Monitoring monitoring =
+        new Monitoring(
+            leaving,
+            () -> CompletableFuture.completedFuture(List.of()),
+            null,
+            true,
+            node.system.settings().config());
     assertThat(textOf(admitted(admin, "/mon/ring/leave", monitoring::of)).join())
         .contains("chunk 0 of a domain");
     String curious = create("curious", "read=other");
@@ -195,7 +201,12 @@ final class TokensTest {
   @Test
   void aScrubNamesDamagedValuesOnlyToThoseWhoMayReadThem() {
     Monitoring monitoring =
-        new Monitoring(new FakeRingo(), null, true, node.system.settings().config());
+        new Monitoring(
+            new FakeRingo(),
+            () -> CompletableFuture.completedFuture(List.of()),
+            null,
+            true,
+            node.system.settings().config());
     assertThat(
             textOf(admitted(create("archivist", "read=archive"), "/mon/ring/scrub", monitoring::of))
                 .join())
@@ -210,7 +221,13 @@ final class TokensTest {
   void theItemsOfJobsAreNamedOnlyToThoseWhoMayReadAll() {
     FakeRingo failing = new FakeRingo();
     failing.health = List.of(StatusTest.scrubbing(FakeRingo.NODE, JobStatus.State.FAILING, 1));
-    Monitoring monitoring = new Monitoring(failing, null, true, node.system.settings().config());
+    Monitoring monitoring =
+        new Monitoring(
+            failing,
+            () -> CompletableFuture.completedFuture(List.of()),
+            null,
+            true,
+            node.system.settings().config());
     String outsider = create("outsider", "read=other");
     for (String path : List.of("/mon/ring/jobs", "/mon/ring/health")) {
       assertThat(textOf(admitted(admin, path, monitoring::of)).join())

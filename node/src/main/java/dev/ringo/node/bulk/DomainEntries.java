@@ -19,7 +19,7 @@ import java.util.zip.CheckedInputStream;
 public final class DomainEntries implements EntrySource {
 
   /** Idle timeout of a stream; longer than the gateway's heartbeat interval of 4 s. */
-  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
+  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
   /** Disconnects without progress after which a value counts as unreadable. */
   private static final int MAX_STALLED_RETRIES = 3;

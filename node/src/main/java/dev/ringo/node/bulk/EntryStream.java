@@ -123,7 +123,7 @@ public final class EntryStream implements Closeable {
   }
 
   /** Returns the last cursor that the gateway has sent; empty before the first. */
-  Optional<String> cursor() {
+  public Optional<String> cursor() {
     return cursor;
   }
 

@@ -63,8 +63,19 @@ final class RootChain {
     this.provers = provers;
     this.domain = internalName;
     this.creation = creation;
-    this.created = Proofs.formatCreation(creation);
+    this.created =
+        catalog.policy(internalName).bucket().standby().isPresent()
+            ? nameOfStandby(internalName)
+            : Proofs.formatCreation(creation);
     this.deadline = deadline;
+  }
+
+  /**
+   * Returns what names a standby in the table of roots. It has the creation id of its source, like
+   * any earlier standby of that source.
+   */
+  static String nameOfStandby(DomainName internalName) {
+    return ChunkId.of(0, internalName).toString();
   }
 
   /**

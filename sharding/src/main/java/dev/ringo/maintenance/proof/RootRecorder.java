@@ -237,7 +237,12 @@ public final class RootRecorder implements RequestingJob<RootRecorder.Task> {
 
   /** Removes the roots before an expired chunk to which no existing chunk is chained. */
   private void removeRootsBefore(ChunkInfo removed) {
-    String created = Proofs.formatCreation(removed.creation());
+    // Once a domain is deleted, it is not known whether it was a standby.
+    removeRootsBefore(removed, Proofs.formatCreation(removed.creation()));
+    removeRootsBefore(removed, RootChain.nameOfStandby(removed.domain()));
+  }
+
+  private void removeRootsBefore(ChunkInfo removed, String created) {
     long oldest =
         catalog.policy(removed.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
     long to =

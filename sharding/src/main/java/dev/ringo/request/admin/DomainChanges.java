@@ -71,7 +71,8 @@ public record DomainChanges(
                     : CompletableFuture.completedFuture(new CreateFailed(Refusals.of(outcome))));
   }
 
-  private Optional<Failure> validate(List<PolicyChange> changes) {
+  /** Returns why changes are invalid for any domain. */
+  public Optional<Failure> validate(List<PolicyChange> changes) {
     Instant now = clock.now();
     if (changes.stream().anyMatch(change -> PolicyChange.locksTooLong(change, now))) {
       return Optional.of(
@@ -204,6 +205,12 @@ public record DomainChanges(
   }
 
   public CompletionStage<CreateResult> create(DomainName visibleName, CreateOptions options) {
+    return create(visibleName, options, ThreadLocalRandom.current().nextLong());
+  }
+
+  /** Creates a domain with a given {@link ChunkInfo#creation}. */
+  public CompletionStage<CreateResult> create(
+      DomainName visibleName, CreateOptions options, long creation) {
     long deadline = System.nanoTime() + options.timeout().toNanos();
     return requests.admit(
         requests.checkNew(visibleName),
@@ -215,7 +222,8 @@ public record DomainChanges(
                 other -> hasOptions(other, options),
                 deadline,
                 CreateFailed::new,
-                internalName -> createAs(internalName, options, deadline)));
+                internalName ->
+                    createAs(firstChunk(internalName, options, creation), options, deadline)));
   }
 
   private boolean hasOptions(DomainImage domain, CreateOptions options) {
@@ -229,8 +237,7 @@ public record DomainChanges(
   }
 
   private CompletionStage<CreateResult> createAs(
-      DomainName domain, CreateOptions options, long deadline) {
-    ChunkInfo info = firstChunk(domain, options, ThreadLocalRandom.current().nextLong());
+      ChunkInfo info, CreateOptions options, long deadline) {
     return create(
         info,
         options.policy(),

@@ -3,6 +3,7 @@ package dev.ringo.request.object;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -10,6 +11,7 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
@@ -47,6 +49,7 @@ import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.read.KeyPage;
 import dev.ringo.request.Deadlines;
+import dev.ringo.request.Paged;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.read.Gets;
 import dev.ringo.request.read.KeyIndexes;
@@ -272,6 +275,35 @@ public final class ObjectLog {
       DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<List<LiveEntry>>> query) {
     return query(domain, key, history -> query.apply(history).thenCompose(index(domain)::describe))
         .thenApply(all -> all.stream().map(DomainIndex.Described::version).toList());
+  }
+
+  /** Streams the live versions of a key in pages, from the oldest to the newest. */
+  public Source<List<ObjectVersion>, NotUsed> allVersions(DomainName domain, byte[] key) {
+    return Paged.all(() -> versionsIn(domain, key, Positions.ALL));
+  }
+
+  private CompletionStage<Paged<List<ObjectVersion>>> versionsIn(
+      DomainName domain, byte[] key, Positions range) {
+    int size = VersionRemovals.MAX_VERSIONS;
+    return query(
+            domain,
+            key,
+            history ->
+                history
+                    .versions(TimeSpan.ALWAYS, range, KeySearch.Order.OLDEST_FIRST, size)
+                    .thenCompose(index(domain)::describe))
+        .thenApply(
+            page ->
+                new Paged<>(
+                    page.stream().map(DomainIndex.Described::version).toList(),
+                    page.size() < size
+                        ? Optional.empty()
+                        : Optional.of(
+                            () ->
+                                versionsIn(
+                                    domain,
+                                    key,
+                                    range.from(page.get(size - 1).head().position() + 1)))));
   }
 
   /**

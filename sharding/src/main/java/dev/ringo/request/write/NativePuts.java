@@ -78,6 +78,9 @@ public record NativePuts(
    */
   private CompletionStage<PutResult> putUnderPolicy(
       DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
+    if (catalog.policy(domain).isStandby()) {
+      return completedFuture(new PutResult.NotStored(Failure.STANDBY));
+    }
     // A restore must be complete: its later entries may delete the earlier ones.
     Optional<String> overQuota =
         options.id().isPresent() ? Optional.empty() : quotas.refusal(domain);

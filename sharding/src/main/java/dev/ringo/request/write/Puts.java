@@ -21,6 +21,7 @@ import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.PutResult.NotStored;
 import dev.ringo.model.PutResult.Stored;
+import dev.ringo.model.ReadException;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.objects.Attributes;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -48,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -249,10 +251,69 @@ public final class Puts {
             value.link(),
             value.length(),
             options);
+    transfer(domain, spooled, put.deadlineNanos(), put.result())
+        .thenAccept(
+            failure -> {
+              if (failure.isPresent()) {
+                put.result().complete(new NotStored(failure.get()));
+              } else {
+                // After a restart, the id dates the idempotency key, so it must not predate a long
+                // upload.
+                put.reassignId(idOf(options));
+                send(domain, options, checks, put);
+              }
+            });
+    return put.result()
+        .whenComplete(
+            (outcome, error) -> {
+              if (outcome instanceof PutResult.Unknown) {
+                retain(spooled, domain, key, put.id());
+              }
+            });
+  }
+
+  /**
+   * Transfers a value to the nodes of its replicas, has the caller append its entry, and deletes
+   * the spooled file. Fails with a {@link ReadException}.
+   *
+   * @param append fails with {@link Reason#TIMEOUT} if the entry may still be stored
+   */
+  public <T> CompletionStage<T> putWith(
+      DomainName domain,
+      byte[] key,
+      EntryId id,
+      SpooledBlob spooled,
+      long deadlineNanos,
+      Supplier<CompletionStage<T>> append) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    return transfer(domain, spooled, deadlineNanos, ended)
+        .thenCompose(
+            failure ->
+                failure.isPresent()
+                    ? CompletableFuture.failedStage(new ReadException(failure.get()))
+                    : append.get())
+        .whenComplete(
+            (result, thrown) -> {
+              ended.complete(null);
+              if (thrown != null && ReadException.failureOf(thrown).reason() == Reason.TIMEOUT) {
+                retain(spooled, domain, key, id);
+                spooled.listener().onEnd();
+              } else {
+                discard(spooled);
+              }
+            });
+  }
+
+  /**
+   * Returns why a majority of the replicas lacks a value. Its file stays open until its put ends.
+   */
+  private CompletionStage<Optional<Failure>> transfer(
+      DomainName domain, SpooledBlob spooled, long deadlineNanos, CompletionStage<?> put) {
     local
         .blobs()
         .map(blobs -> blobs.files().keepOpen(spooled))
-        .ifPresent(close -> closeAfter(put.result(), close));
+        .ifPresent(close -> closeAfter(put, close));
+    CompletableFuture<Optional<PutStatus>> outcome = new CompletableFuture<>();
     system.systemActorOf(
         BlobTransfer.create(
             transport,
@@ -261,33 +322,24 @@ public final class Puts {
             new BlobTransfer.Task(
                 domain,
                 chunks.of(domain) - 1,
-                value,
+                spooled.value(),
                 view.ownNode().orElseThrow(),
-                put.deadlineNanos()),
-            outcome -> {
-              if (outcome.equals(Optional.of(PutStatus.STORED))) {
-                // After a restart, the id dates the idempotency key, so it must not predate a long
-                // upload.
-                put.reassignId(idOf(options));
-                send(domain, options, checks, put);
-              } else {
-                put.result().complete(new NotStored(failureOf(outcome)));
-              }
-            }),
+                deadlineNanos),
+            outcome::complete),
         "ringo-large-put-" + blobPuts.incrementAndGet(),
         Props.empty());
-    return put.result()
-        .whenComplete(
-            (outcome, error) -> {
-              if (outcome instanceof PutResult.Unknown) {
-                local
-                    .blobs()
-                    .ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
-              }
-            });
+    return outcome.thenApply(
+        status ->
+            status.equals(Optional.of(PutStatus.STORED))
+                ? Optional.empty()
+                : Optional.of(failureOf(status)));
   }
 
-  private void closeAfter(CompletionStage<PutResult> put, Runnable close) {
+  private void retain(SpooledBlob spooled, DomainName domain, byte[] key, EntryId id) {
+    local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key, id));
+  }
+
+  private void closeAfter(CompletionStage<?> put, Runnable close) {
     put.whenCompleteAsync((outcome, error) -> close.run(), disk);
   }
 

@@ -236,7 +236,7 @@ public final class RestoreGuard {
         .thenCompose(
             page -> {
               if (page.entries().stream()
-                  .anyMatch(it -> it.value().arrival().filter(Arrival::isRestored).isEmpty())) {
+                  .anyMatch(it -> it.value().arrival().filter(RestoreGuard::isRestore).isEmpty())) {
                 throw new ReadException(hasHeldObjects(domain) ? HELD : IN_USE);
               }
               return markChecked(domain, page);
@@ -246,6 +246,11 @@ public final class RestoreGuard {
                 page.more().isEmpty()
                     ? completedFuture(null)
                     : requireOnlyRestored(domain, page.more().get()));
+  }
+
+  /** A promoted standby is in use, although all its entries kept their ids. */
+  private static boolean isRestore(Arrival arrival) {
+    return arrival.isRestored() && arrival.source().isEmpty();
   }
 
   private CompletionStage<UsedIds> usedIds(DomainName domain, long chunk, long second) {

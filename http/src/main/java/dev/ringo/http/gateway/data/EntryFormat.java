@@ -26,7 +26,10 @@ enum EntryFormat implements DomainRead.Format {
   /** Ringo's on-disk format. A position is a frame that readers skip. */
   FRAMES,
   /** Frames for a client that accepts large values, whose length is in the preceding position. */
-  LONG_FRAMES;
+  LONG_FRAMES,
+
+  /** Frames of a raw read. Each entry follows a position with the cursor after it. */
+  MIRROR;
 
   private static final ByteString FRAME_END = ByteString.fromArrayUnsafe(Frame.afterValue());
 
@@ -34,7 +37,7 @@ enum EntryFormat implements DomainRead.Format {
   private static final int PIECE = 128 * 1024;
 
   private boolean hasFrames() {
-    return this == FRAMES || this == LONG_FRAMES;
+    return this != LINES && this != VERSIONS;
   }
 
   @Override
@@ -66,6 +69,9 @@ enum EntryFormat implements DomainRead.Format {
       ByteString head =
           ByteString.fromArrayUnsafe(MetadataCodec.toFrame(value.metadata()))
               .concat(ByteString.fromArrayUnsafe(entry.beforeValue()));
+      if (this == MIRROR) {
+        head = encodePosition(Map.of("next", entry.next().toString())).concat(head);
+      }
       return new Item(
           entry.isLong() ? encodePosition(Map.of("length", value.length())).concat(head) : head,
           value,

@@ -7,9 +7,11 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.gateway.data.BucketEvents;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
 import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Bucket;
@@ -175,6 +177,12 @@ public final class S3Api implements S3Handler {
         store
             .buckets()
             .find(request.domain())
-            .thenCompose(bucket -> handler.apply(request, bucket));
+            .thenCompose(
+                bucket -> {
+                  if (bucket.policy().isStandby() && !request.isRead()) {
+                    throw S3Exception.of(Failure.STANDBY);
+                  }
+                  return handler.apply(request, bucket);
+                });
   }
 }

@@ -72,6 +72,10 @@ public final class ClusterCommands {
           .map(first -> "certificate: valid until " + first.expires() + " on " + first.node())
           .ifPresent(System.out::println);
       health.backup().map(ProgressLines::backup).ifPresent(System.out::println);
+      health
+          .standby()
+          .map(ProgressLines::standby)
+          .ifPresent(lines -> lines.forEach(System.out::println));
       printStats(health);
       if (health.counts().damaged() > 0) {
         printUnfound(gateway.get(SCRUB).rows(ScrubRow[].class), MAX_UNFOUND_IN_STATUS);

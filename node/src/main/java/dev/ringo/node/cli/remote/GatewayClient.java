@@ -61,6 +61,20 @@ public final class GatewayClient {
 
   private final Map<Path, String> texts = new HashMap<>();
 
+  /** Where the token is read from without a file. */
+  private List<String> tokenVariables = List.of("RINGO_TOKEN", "RINGO_SECRET_KEY");
+
+  /** Returns the client of a second cluster, which never sends the token of the first. */
+  public static GatewayClient of(
+      String url, Optional<Path> ca, Optional<Path> tokenFile, String tokenVariable) {
+    GatewayClient other = new GatewayClient();
+    other.url = url;
+    other.caFile = ca;
+    other.tokenFile = tokenFile.orElse(null);
+    other.tokenVariables = List.of(tokenVariable);
+    return other;
+  }
+
   public Request get(String path) {
     return request("GET", path);
   }
@@ -150,7 +164,7 @@ public final class GatewayClient {
 
   public Optional<String> token() {
     if (tokenFile == null) {
-      return Stream.of("RINGO_TOKEN", "RINGO_SECRET_KEY")
+      return tokenVariables.stream()
           .map(System::getenv)
           .filter(token -> token != null && !token.isBlank())
           .findFirst();

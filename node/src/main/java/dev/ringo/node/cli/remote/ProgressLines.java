@@ -4,6 +4,7 @@ import dev.ringo.http.management.Status;
 import dev.ringo.http.reply.HealthReply;
 import dev.ringo.monitoring.IndexProgress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,6 +72,29 @@ final class ProgressLines {
     Duration age = Duration.ofSeconds(backup.ageSeconds());
     return "last good backup: %s, %s %s"
         .formatted(backup.time(), time(age.abs()), age.isNegative() ? "in the future" : "ago");
+  }
+
+  static List<String> standby(HealthReply.Standby standby) {
+    List<String> lines = new ArrayList<>();
+    String lag =
+        standby
+            .lagSeconds()
+            .map(seconds -> "has a lag of " + time(Duration.ofSeconds(Math.round(seconds))))
+            .orElse("has never been level with its source");
+    standby
+        .slowest()
+        .ifPresent(
+            slowest ->
+                lines.add(
+                    "standbys: %d; the slowest, %s, %s"
+                        .formatted(standby.domains(), slowest, lag)));
+    standby
+        .problems()
+        .forEach(it -> lines.add("mirror stopped: " + it.domain() + ": " + it.reason()));
+    if (standby.stopped() > standby.problems().size()) {
+      lines.add("mirror stopped: " + (standby.stopped() - standby.problems().size()) + " more");
+    }
+    return lines;
   }
 
   /** Formats a size such as {@code 1.5 GiB}. */

@@ -1,0 +1,76 @@
+package dev.ringo.http.management;
+
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.reply.HealthReply;
+import dev.ringo.standby.StandbyLag;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Sums up the standbys that a caller may read. */
+final class StandbyReplies {
+  private static final int MAX_NAMED = 20;
+  private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
+
+  private StandbyReplies() {}
+
+  /** Returns empty if there is no standby and no mirror. */
+  static Optional<HealthReply.Standby> of(List<StandbyLag.State> all, Caller caller) {
+    List<StandbyLag.State> shown = all.stream().filter(it -> caller.mayRead(it.name())).toList();
+    List<StandbyLag.State> standbys = shown.stream().filter(StandbyLag.State::isStandby).toList();
+    Optional<StandbyLag.State> slowest =
+        standbys.stream().max(Comparator.comparing(it -> it.lag().orElse(NEVER)));
+    List<HealthReply.MirrorProblem> problems =
+        shown.stream()
+            .flatMap(
+                it ->
+                    it
+                        .problem()
+                        .map(reason -> new HealthReply.MirrorProblem(it.name().toString(), reason))
+                        .stream())
+            .toList();
+    return Optional.of(
+            new HealthReply.Standby(
+                standbys.size(),
+                slowest.map(it -> it.name().toString()),
+                slowest.flatMap(StandbyLag.State::lag).map(lag -> lag.toMillis() / 1000.0),
+                problems.size(),
+                problems.stream().limit(MAX_NAMED).toList()))
+        .filter(any -> !shown.isEmpty());
+  }
+
+  static Stream<MetricSnapshot> metrics(Optional<HealthReply.Standby> standby) {
+    double lag =
+        standby
+            .filter(it -> it.domains() > 0)
+            .map(it -> it.lagSeconds().orElse(Double.POSITIVE_INFINITY))
+            .orElse(0.0);
+    return Stream.of(
+        gauge(
+            "ringo_standby_domains",
+            "Buckets and domains that only a mirror writes",
+            standby.map(HealthReply.Standby::domains).orElse(0L)),
+        gauge(
+            "ringo_standby_lag_seconds",
+            "Highest time since a standby was level with its source, +Inf if one never was",
+            lag),
+        gauge(
+            "ringo_standby_stopped_domains",
+            "Buckets and domains whose mirror has stopped with an error",
+            standby.map(HealthReply.Standby::stopped).orElse(0L)));
+  }
+
+  private static MetricSnapshot gauge(String name, String help, Number value) {
+    return GaugeSnapshot.builder()
+        .name(name)
+        .help(help)
+        .dataPoint(
+            GaugeSnapshot.GaugeDataPointSnapshot.builder().value(value.doubleValue()).build())
+        .build();
+  }
+}

@@ -1,0 +1,195 @@
+package dev.ringo.node.mirror;
+
+import dev.ringo.http.reply.MirrorReplies.Erased;
+import dev.ringo.http.reply.MirrorReplies.Listed;
+import dev.ringo.http.reply.MirrorReplies.Report;
+import dev.ringo.http.reply.MirrorReplies.Settings;
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The mirror of one domain. Its state only saves requests: a new one continues where the standby
+ * is. Passes run one at a time, on any thread.
+ *
+ * <pre>
+ *   read settings and erasures ──> apply settings ──> copy entries ──> erase ──> lock ──> level
+ * </pre>
+ *
+ * <p>Erasures follow the entries that removed their versions, and a compliance lock follows all
+ * that it would have forbidden.
+ */
+final class DomainMirror {
+  /** After this time, other domains get their turn. */
+  private static final Duration TIME_SLICE = Duration.ofSeconds(30);
+
+  /** The pause after a failure that is not temporary. */
+  private static final Duration STOPPED_BACKOFF = Duration.ofSeconds(10);
+
+  private static final int ERASURES_PER_REQUEST = 5000;
+
+  private record Trailer(boolean end, Optional<String> code, Optional<String> message) {}
+
+  private final Site source;
+  private final Site standby;
+  private final PrintStream notices;
+  private final Retries retries = new Retries();
+
+  private volatile Listed domain;
+  private Optional<EntryCopier> copier = Optional.empty();
+
+  /** The source's line at the last complete pass, if the standby has everything that it shows. */
+  private Optional<Listed> applied = Optional.empty();
+
+  private Optional<Listed> lastCopy = Optional.empty();
+
+  private volatile boolean isBusy;
+  private volatile long notBeforeNanos = System.nanoTime();
+  private volatile Optional<Long> levelNanos = Optional.empty();
+  private volatile Optional<String> problem = Optional.empty();
+
+  DomainMirror(Site source, Site standby, Listed domain, PrintStream notices) {
+    this.source = source;
+    this.standby = standby;
+    this.domain = domain;
+    this.notices = notices;
+  }
+
+  /**
+   * Starts a pass, unless one is running or nothing has changed.
+   *
+   * @param copy the standby's line, which shows if it was deleted or promoted, or has lost entries
+   * @param listedNanos a time before both sites listed the domain
+   */
+  void follow(Listed now, Optional<Listed> copy, long listedNanos, Executor threads) {
+    if (isBusy || System.nanoTime() - notBeforeNanos < 0) {
+      return;
+    } else if (!now.creation().equals(domain.creation())
+        || !copy.map(Listed::revision).equals(lastCopy.map(Listed::revision))) {
+      forget();
+    } else if (!copy.equals(lastCopy)) {
+      copier = Optional.empty();
+      applied = applied.map(it -> it.withNext(Optional.empty()));
+    }
+    domain = now;
+    lastCopy = copy;
+    if (now.next().isPresent() && applied.equals(Optional.of(now))) {
+      onLevel(listedNanos);
+      return;
+    }
+    isBusy = true;
+    threads.execute(
+        () -> {
+          try {
+            attempt(listedNanos);
+          } catch (CommandFailure e) {
+            stop(e.getMessage());
+          } catch (RuntimeException e) {
+            stop(e.toString());
+          } finally {
+            isBusy = false;
+          }
+        });
+  }
+
+  private void attempt(long listedNanos) {
+    try {
+      if (pass()) {
+        onLevel(listedNanos);
+      }
+      retries.reset();
+      problem = Optional.empty();
+    } catch (IOException e) {
+      forget();
+      retries.backOff(CommandFailure.temporary(CommandFailure.reason(e)));
+    } catch (CommandFailure e) {
+      copier = Optional.empty();
+      // Another mirror was faster, or the standby's last entries were erased.
+      if (!e.code().equals("key-exists")) {
+        forget();
+        retries.backOff(e);
+      }
+    }
+  }
+
+  /** Returns whether the standby has all that the source had when it was listed. */
+  private boolean pass() throws IOException {
+    boolean isRevised = applied.filter(it -> it.revision().equals(domain.revision())).isEmpty();
+    Optional<Settings> settings =
+        isRevised ? Optional.of(source.settings(domain)) : Optional.empty();
+    List<Erased> erasures = isRevised ? source.erasures(domain) : List.of();
+    settings.ifPresent(it -> configure(it, ""));
+    copier = copier.or(() -> Optional.of(new EntryCopier(source, standby, domain)));
+    if (!copier.get().copy(TIME_SLICE)) {
+      return false;
+    }
+    for (int from = 0; from < erasures.size(); from += ERASURES_PER_REQUEST) {
+      erase(erasures.subList(from, Math.min(erasures.size(), from + ERASURES_PER_REQUEST)));
+    }
+    settings.ifPresent(it -> configure(it, "&level"));
+    // The listed end may have had entries that were not committed yet.
+    ScanCursor reached = copier.get().cursor();
+    applied =
+        Optional.of(
+            domain.withNext(domain.next().filter(end -> Site.cursor(end).compareTo(reached) <= 0)));
+    return true;
+  }
+
+  private void configure(Settings settings, String query) {
+    standby.post(domain, "settings", query).send(ReplyJson.write(settings)).text();
+  }
+
+  private void erase(List<Erased> erasures) {
+    String lines =
+        standby.post(domain, "erasures", "").send(ReplyJson.write(erasures)).text().strip();
+    Trailer last = Reply.as(lines.substring(lines.lastIndexOf('\n') + 1), Trailer.class);
+    if (!last.end()) {
+      String code = last.code().orElse("");
+      throw Reply.failure(
+          code, last.message().orElse(code), !Set.of("locked", "full").contains(code));
+    }
+  }
+
+  private void forget() {
+    copier = Optional.empty();
+    applied = Optional.empty();
+  }
+
+  private void onLevel(long nanos) {
+    if (levelNanos.isEmpty() || problem.isPresent()) {
+      notices.println(Site.nameOf(domain) + ": level with its source");
+    }
+    levelNanos = Optional.of(nanos);
+    problem = Optional.empty();
+  }
+
+  private void stop(String reason) {
+    forget();
+    notBeforeNanos = System.nanoTime() + STOPPED_BACKOFF.toNanos();
+    onProblem(reason);
+  }
+
+  void onProblem(String reason) {
+    if (!problem.equals(Optional.of(reason))) {
+      notices.println(Site.nameOf(domain) + ": stopped: " + reason);
+    }
+    problem = Optional.of(reason);
+  }
+
+  Report report() {
+    return new Report(
+        domain.path(),
+        levelNanos.map(it -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - it)),
+        problem);
+  }
+}

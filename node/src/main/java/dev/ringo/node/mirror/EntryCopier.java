@@ -1,0 +1,106 @@
+package dev.ringo.node.mirror;
+
+import dev.ringo.format.Arrival;
+import dev.ringo.format.Metadata;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.gateway.data.MirrorRequests;
+import dev.ringo.http.reply.MirrorReplies.Listed;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntryStream;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.Request;
+import dev.ringo.standby.MirroredEntry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Copies the entries of one domain from the standby's position on. Useless after a failure. */
+final class EntryCopier {
+  /** A batch is sent at this size, so that the next entry always fits into a request. */
+  private static final int BATCH_BYTES =
+      MirrorRequests.MAX_BODY_BYTES - EntryStream.MAX_IN_MEMORY - 2 * Metadata.MAX_FRAME_BYTES;
+
+  private final Site source;
+  private final Site standby;
+  private final Listed domain;
+  private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
+  private int batched;
+
+  /** The standby's position, which is that of the last entry that it has stored. */
+  private ScanCursor position;
+
+  /** The source's cursor, which also passes entries that are not stored. */
+  private ScanCursor cursor;
+
+  EntryCopier(Site source, Site standby, Listed domain) {
+    this.source = source;
+    this.standby = standby;
+    this.domain = domain;
+    position = standby.position(domain);
+    cursor = position;
+  }
+
+  ScanCursor cursor() {
+    return cursor;
+  }
+
+  /**
+   * Copies for about the given time at most, and returns whether it has reached the source's end.
+   */
+  boolean copy(Duration time) throws IOException {
+    long deadline = System.nanoTime() + time.toNanos();
+    try (EntryStream entries = source.entries(domain, cursor)) {
+      Optional<Entry> entry;
+      do {
+        entry = nextOf(entries);
+        cursor = Site.cursor(entries.cursor().orElse(""));
+        if (entry.isPresent()) {
+          add(entry.get());
+        }
+      } while (entry.isPresent() && System.nanoTime() - deadline < 0);
+      flush();
+      return entry.isEmpty();
+    }
+  }
+
+  /** If the source fails, as at a damaged entry, the standby still gets what came before. */
+  private Optional<Entry> nextOf(EntryStream entries) throws IOException {
+    try {
+      return entries.next();
+    } catch (CommandFailure e) {
+      flush();
+      throw e;
+    }
+  }
+
+  private void add(Entry entry) throws IOException {
+    if (entry.length() > EntryStream.MAX_IN_MEMORY) {
+      flush();
+      String query =
+          "&position=%s&id=%s&key=%s"
+              .formatted(cursor, entry.id(), PercentEncoding.encode(entry.key()));
+      position =
+          Site.positionIn(append(query).with(entry.metadata()).send(entry.value(), entry.length()));
+      return;
+    }
+    batch.writeBytes(new Arrival(0, true, cursor.toString()).metadataFrame());
+    entry.copyTo(batch);
+    if (++batched == MirroredEntry.MAX_PER_BATCH || batch.size() >= BATCH_BYTES) {
+      flush();
+    }
+  }
+
+  private void flush() {
+    if (batched > 0) {
+      position = Site.positionIn(append("").send(batch.toByteArray()));
+      batch.reset();
+      batched = 0;
+    }
+  }
+
+  private Request append(String query) {
+    return standby.post(domain, "entries", "&after=" + position + query);
+  }
+}

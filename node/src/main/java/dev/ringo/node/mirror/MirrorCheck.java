@@ -1,0 +1,232 @@
+package dev.ringo.node.mirror;
+
+import dev.ringo.http.reply.MirrorReplies.Erased;
+import dev.ringo.http.reply.MirrorReplies.Hashed;
+import dev.ringo.http.reply.MirrorReplies.Listed;
+import dev.ringo.http.reply.MirrorReplies.Settings;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.node.bulk.EntryStream;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.StandbyPolicy;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Compares a domain with its standby: the live versions up to the source's end at the start, the
+ * settings and the erasures. Both sides list hashes in the order of the source's log. Writers and
+ * the mirror may continue, so what differs is read again after a pause before it counts.
+ */
+final class MirrorCheck {
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final int RECHECKS = 5;
+  private static final int MAX_SUSPECTS = 1000;
+  private static final int MAX_NAMED = 20;
+
+  /** A position at which the sides differed. A side that lacked the version never gets it. */
+  private record Suspect(Optional<Hashed> inSource, Optional<Hashed> inStandby) {}
+
+  private final Site source;
+  private final Site standby;
+  private final Listed domain;
+  private final PrintStream out;
+  private final Retries retries = new Retries();
+  private final List<Suspect> suspects = new ArrayList<>();
+  private long differences;
+
+  MirrorCheck(Site source, Site standby, Listed domain, PrintStream out) {
+    this.source = source;
+    this.standby = standby;
+    this.domain = domain;
+    this.out = out;
+  }
+
+  /** Prints the result, and returns whether the sides are equal. */
+  boolean run(Optional<Listed> copy) {
+    try {
+      ScanCursor end = retries.retry(() -> Site.positionIn(source.get(domain, "end", "")));
+      if (copy.isEmpty()) {
+        report("the standby lacks it");
+      } else if (persists(() -> isBehind(end))) {
+        report("the standby lacks the newest entries: see its lag in 'ringo status'");
+      } else {
+        long versions =
+            compare(retries.retry(() -> standby.position(domain)), copy.get().expired() > 0);
+        if (persists(this::lacksSettings)) {
+          report("the settings");
+        }
+        if (persists(this::lacksErasures)) {
+          report("the standby lacks erasures");
+        }
+        if (differences == 0) {
+          out.printf("%s: equal, %d versions%n", Site.nameOf(domain), versions);
+        }
+      }
+      return differences == 0;
+    } catch (CommandFailure e) {
+      out.println(Site.nameOf(domain) + ": not checked: " + e.getMessage());
+      return false;
+    }
+  }
+
+  private void report(String difference) {
+    differences++;
+    out.println(Site.nameOf(domain) + ": differs: " + difference);
+  }
+
+  private boolean persists(BooleanSupplier differs) {
+    for (int check = 0; retries.retry(differs::getAsBoolean); check++) {
+      if (check == RECHECKS) {
+        return true;
+      }
+      Retries.sleep(PAUSE.toNanos());
+    }
+    return false;
+  }
+
+  private boolean isBehind(ScanCursor end) {
+    try (EntryStream missing = source.entries(domain, standby.position(domain))) {
+      return missing.next().isPresent()
+          && Site.cursor(missing.cursor().orElse("")).compareTo(end) <= 0;
+    } catch (IOException e) {
+      throw CommandFailure.temporary(CommandFailure.reason(e));
+    }
+  }
+
+  private boolean lacksSettings() {
+    Settings copy = standby.settings(domain);
+    return !StandbyPolicy.changes(
+            policyIn(copy), copy.replicas(), policyIn(source.settings(domain)))
+        .isEmpty();
+  }
+
+  private static RetentionPolicy policyIn(Settings settings) {
+    return settings
+        .decode()
+        .orElseThrow(() -> CommandFailure.failed("unknown settings: upgrade this command"));
+  }
+
+  private boolean lacksErasures() {
+    List<Erased> needed = source.erasures(domain);
+    Map<String, Long> upTo =
+        standby.erasures(domain).stream().collect(Collectors.toMap(Erased::id, Erased::upTo));
+    return needed.stream().anyMatch(it -> upTo.getOrDefault(it.id(), -1L) < it.upTo());
+  }
+
+  /** Merges the lists of both sides, and returns the number of versions. */
+  private long compare(ScanCursor end, boolean hasStandbyExpired) {
+    Versions ofSource = new Versions(source, it -> Optional.of(it.next()), end);
+    Versions ofStandby = new Versions(standby, Hashed::source, end);
+    // Each side expires whole chunks of its own.
+    ScanCursor start =
+        Collections.max(
+            List.of(
+                new ScanCursor(domain.expired(), 1),
+                hasStandbyExpired ? ofStandby.position() : ScanCursor.START));
+    long versions = 0;
+    while (differences < MAX_NAMED) {
+      ScanCursor next = Collections.min(List.of(ofSource.position(), ofStandby.position()));
+      if (next.equals(Versions.END)) {
+        break;
+      }
+      Suspect pair = new Suspect(ofSource.takeAt(next), ofStandby.takeAt(next));
+      if (next.compareTo(start) >= 0) {
+        versions++;
+        if (!isEqual(pair) && suspects.add(pair) && suspects.size() == MAX_SUSPECTS) {
+          recheck();
+        }
+      }
+    }
+    recheck();
+    return versions;
+  }
+
+  private static boolean isEqual(Suspect pair) {
+    return pair.inSource().flatMap(Hashed::hash).equals(pair.inStandby().flatMap(Hashed::hash));
+  }
+
+  private void recheck() {
+    persists(
+        () -> {
+          suspects.replaceAll(
+              it -> new Suspect(reread(source, it.inSource()), reread(standby, it.inStandby())));
+          suspects.removeIf(MirrorCheck::isEqual);
+          return !suspects.isEmpty();
+        });
+    for (Suspect it : suspects.subList(0, Math.min(suspects.size(), MAX_NAMED))) {
+      Hashed version = it.inSource().or(it::inStandby).orElseThrow();
+      String where =
+          it.inStandby().isEmpty()
+              ? "only at the source"
+              : it.inSource().isEmpty() ? "only at the standby" : "not the same";
+      report(
+          "%s, entry %s, is %s"
+              .formatted(version.path().orElse(""), version.id().orElse(""), where));
+    }
+    if (differences >= MAX_NAMED && !suspects.isEmpty()) {
+      report("there may be more");
+    }
+    suspects.clear();
+  }
+
+  private Optional<Hashed> reread(Site site, Optional<Hashed> version) {
+    return version.flatMap(
+        old -> {
+          ScanCursor next = Site.cursor(old.next());
+          return site
+              .hashes(domain, new ScanCursor(next.chunk(), next.index() - 1), "&limit=1")
+              .stream()
+              .filter(it -> it.id().equals(old.id()))
+              .findAny();
+        });
+  }
+
+  /** The live versions of one side up to a position in the source. */
+  private final class Versions {
+    static final ScanCursor END = new ScanCursor(Long.MAX_VALUE, 1);
+
+    private final Site site;
+    private final Function<Hashed, Optional<String>> positionOf;
+    private final ScanCursor last;
+    private final Queue<Hashed> page = new ArrayDeque<>();
+    private ScanCursor cursor = ScanCursor.START;
+    private boolean isExhausted;
+
+    Versions(Site site, Function<Hashed, Optional<String>> positionOf, ScanCursor last) {
+      this.site = site;
+      this.positionOf = positionOf;
+      this.last = last;
+    }
+
+    /** Returns the position of the next version in the source, or {@link #END}. */
+    ScanCursor position() {
+      while (page.isEmpty() && !isExhausted) {
+        List<Hashed> lines = retries.retry(() -> site.hashes(domain, cursor, ""));
+        lines.stream().filter(it -> it.hash().isPresent()).forEach(page::add);
+        ScanCursor next = Site.cursor(lines.get(lines.size() - 1).next());
+        isExhausted = next.compareTo(cursor) <= 0;
+        cursor = next;
+      }
+      return Optional.ofNullable(page.peek())
+          .map(it -> positionOf.apply(it).map(Site::cursor).orElse(ScanCursor.START))
+          .filter(it -> it.compareTo(last) <= 0)
+          .orElse(END);
+    }
+
+    Optional<Hashed> takeAt(ScanCursor position) {
+      return position().compareTo(position) == 0 ? Optional.of(page.remove()) : Optional.empty();
+    }
+  }
+}

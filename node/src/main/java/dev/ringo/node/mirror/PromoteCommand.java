@@ -1,0 +1,68 @@
+package dev.ringo.node.mirror;
+
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.MirrorReplies.Listed;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.remote.Connections;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Retries;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command that fails over to a standby. */
+public final class PromoteCommand {
+  private PromoteCommand() {}
+
+  @Command(
+      name = "promote",
+      description =
+          "Makes standby buckets writable, and shuts their mirror out. This cannot be undone. Point --url at the standby cluster.",
+      footer = {"  ringo promote photos", "  ringo promote --all"})
+  static void promote(
+      @Parameters(paramLabel = "BUCKET", description = "A standby bucket or domain.")
+          List<String> names,
+      @Option(names = "--all", description = "Promotes all standbys of the cluster.") boolean isAll,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    if (isAll == (names != null)) {
+      throw CommandFailure.usage("name the buckets, or pass --all");
+    }
+    Retries retries = new Retries();
+    List<String> paths =
+        isAll
+            ? retries.retry(new Site(gateway)::list).stream()
+                .filter(Listed::standby)
+                .map(Listed::path)
+                .toList()
+            : names.stream().map(PercentEncoding::encode).toList();
+    if (paths.isEmpty()) {
+      throw CommandFailure.notFound(
+          "this cluster has no standbys: select the standby's cluster with --url");
+    }
+    try (Connections<String> requests =
+        new Connections<>(
+            path -> json.report("promoted: " + path, Json.object("promoted", path)))) {
+      for (String path : paths) {
+        requests.send(() -> send(gateway, path, retries.inParallel()));
+      }
+      requests.awaitAll();
+    }
+  }
+
+  private static String send(GatewayClient gateway, String path, Retries retries) {
+    try {
+      retries.retry(() -> gateway.post(Call.PROMOTE + "/" + path).text());
+      return path;
+    } catch (CommandFailure e) {
+      throw e.withSubject(path);
+    }
+  }
+}

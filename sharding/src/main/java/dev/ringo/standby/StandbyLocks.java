@@ -1,0 +1,219 @@
+package dev.ringo.standby;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.ComplianceRule;
+import dev.ringo.objects.DeadEntries;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.Paged;
+import dev.ringo.request.object.ObjectLog;
+import dev.ringo.retention.RetentionPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Applies the {@link ComplianceRule} to what a mirror sends, by the standby's own versions and
+ * clock. Stages fail with a {@link ReadException}.
+ */
+record StandbyLocks(
+    ActorSystem<?> system,
+    ClusterClock clock,
+    ObjectLog log,
+    ChunkInfo domain,
+    RetentionPolicy policy) {
+  /** A lock that ends within this time may have ended by the source's clock. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
+  private static final int PARALLELISM = 32;
+  private static final int PAGE_SIZE = 1000;
+
+  /**
+   * The entries that may be appended.
+   *
+   * @param refusal why the entries after them are not among them
+   */
+  record Admitted(List<MirroredEntry> entries, Optional<Failure> refusal) {}
+
+  private record Verdict(MirroredEntry entry, boolean isRepeated, Instant forbiddenUntil) {}
+
+  private ComplianceRule rule() {
+    return new ComplianceRule(policy.complianceEnd());
+  }
+
+  /**
+   * Judges entries by the state before all of them, since no entry can weaken a compliance lock for
+   * the next. Omits those that repeat a version or a part, which could replace its content.
+   */
+  CompletionStage<Admitted> admit(List<MirroredEntry> entries) {
+    boolean isLocked = policy.complianceEnd().isAfter(clock.reached().orElse(Instant.EPOCH));
+    if (domain.noindex() || !(isLocked || policy.hasObjectLock())) {
+      return completedFuture(new Admitted(entries, Optional.empty()));
+    }
+    return Source.from(entries)
+        .mapAsync(
+            PARALLELISM,
+            it ->
+                isRepeated(it)
+                    .thenCombine(
+                        forbiddenUntil(it), (repeats, end) -> new Verdict(it, repeats, end)))
+        .runWith(Sink.seq(), system)
+        .thenApply(this::admitted);
+  }
+
+  private Admitted admitted(List<Verdict> verdicts) {
+    List<MirroredEntry> entries = new ArrayList<>();
+    for (Verdict verdict : verdicts) {
+      Optional<Failure> refusal =
+          refusal(verdict.forbiddenUntil(), "entry " + verdict.entry().id());
+      if (refusal.isPresent()) {
+        return new Admitted(entries, refusal);
+      } else if (!verdict.isRepeated()) {
+        entries.add(verdict.entry());
+      }
+    }
+    return new Admitted(entries, Optional.empty());
+  }
+
+  private CompletionStage<Boolean> isRepeated(MirroredEntry mirrored) {
+    ObjectEntry entry = mirrored.describe();
+    boolean isPlainValue = !policy.marksBucket() && mirrored.metadata().attributes().isEmpty();
+    if (isPlainValue || DeadEntries.isTombstone(entry.attributes())) {
+      return completedFuture(false);
+    }
+    long origin = entry.origin().value();
+    AtomicBoolean isKnown = new AtomicBoolean();
+    Consumer<EntrySummary> check =
+        it -> {
+          if (it.subject() == origin && (it.hasContent() || it.role() == EntrySummary.Role.PART)) {
+            isKnown.set(true);
+          }
+        };
+    return log.forEachSummary(
+            domain.domain(), mirrored.key(), new EntryFilter.Related(new long[] {origin}), check)
+        .thenApply(done -> isKnown.get());
+  }
+
+  private CompletionStage<Instant> forbiddenUntil(MirroredEntry mirrored) {
+    Attributes entry = mirrored.describe().attributes();
+    List<VersionId> named = new ArrayList<>(entry.target().map(VersionId::new).stream().toList());
+    if (entry.isNullVersion()) {
+      named.add(VersionId.NULL);
+    }
+    if (named.isEmpty() && entry.kind() != EntryKind.DELETION) {
+      return completedFuture(Instant.EPOCH);
+    }
+    Source<ObjectVersion, NotUsed> affected =
+        entry.kind() == EntryKind.DELETION
+            ? versionsOf(mirrored.key())
+            : Source.from(named)
+                .mapAsync(1, id -> log.describe(domain.domain(), mirrored.key(), Optional.of(id)))
+                .mapConcat(found -> found.stream().toList());
+    return latest(affected.map(version -> rule().forbidsUntil(entry, version)));
+  }
+
+  /**
+   * Fails if erasures cover an entry of a locked version. They have only the hashes of their keys,
+   * so with object lock this lists all keys of the bucket.
+   */
+  CompletionStage<Void> check(List<Erasure> erasures) {
+    Map<String, List<Erasure>> byHash =
+        erasures.stream().collect(Collectors.groupingBy(Erasure::keyHash));
+    Function<byte[], List<Erasure>> ofKey =
+        key -> byHash.getOrDefault(Erasure.hash(domain.creation(), key), List.of());
+    Source<byte[], NotUsed> keys =
+        policy.hasObjectLock() && !domain.noindex()
+            ? Paged.keys(
+                new byte[0],
+                PAGE_SIZE,
+                (last, max) -> log.keys(domain.domain(), new byte[0], last, max))
+            : Source.empty();
+    return latest(
+            keys.filter(key -> !ofKey.apply(key).isEmpty())
+                .mapAsync(1, key -> forbiddenUntil(key, ofKey.apply(key)))
+                .concat(Source.single(policy.complianceEnd())))
+        .thenAccept(
+            end ->
+                refusal(end, "an erasure")
+                    .ifPresent(
+                        refusal -> {
+                          throw new ReadException(refusal);
+                        }));
+  }
+
+  private CompletionStage<Instant> forbiddenUntil(byte[] key, List<Erasure> erasures) {
+    // The versions and the uploads that would lose an entry.
+    Set<EntryId> affected = ConcurrentHashMap.newKeySet();
+    Consumer<EntrySummary> collect =
+        entry -> {
+          if (erasures.stream().anyMatch(it -> it.covers(new EntryId(entry.id())))) {
+            affected.add(new EntryId(entry.subject()));
+            affected.add(new EntryId(entry.upload()));
+          }
+        };
+    Predicate<ObjectEntry> isAffected =
+        it ->
+            affected.contains(it.origin())
+                || Upload.idOf(it).filter(affected::contains).isPresent();
+    return log.forEachSummary(domain.domain(), key, EntryFilter.ANY, collect)
+        .thenCompose(
+            done ->
+                latest(
+                    versionsOf(key)
+                        .filter(it -> isAffected.test(it.entry()))
+                        .map(rule()::protectionOf)));
+  }
+
+  private Source<ObjectVersion, NotUsed> versionsOf(byte[] key) {
+    return log.allVersions(domain.domain(), key).mapConcat(page -> page);
+  }
+
+  private CompletionStage<Instant> latest(Source<Instant, NotUsed> times) {
+    return times.runFold(Instant.EPOCH, (one, other) -> one.isAfter(other) ? one : other, system);
+  }
+
+  private Optional<Failure> refusal(Instant forbiddenUntil, String culprit) {
+    if (!forbiddenUntil.isAfter(clock.reached().orElse(Instant.EPOCH))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        forbiddenUntil.isBefore(clock.now().plus(CLOCK_TOLERANCE))
+            ? new Failure(
+                Failure.Reason.UNAVAILABLE,
+                "waiting for the standby's clocks to reach "
+                    + forbiddenUntil
+                    + ", the end of a lock")
+            : new Failure(
+                Failure.Reason.LOCKED,
+                "%s of the source would destroy data that is locked for compliance until %s: the source's clocks are wrong, or it is compromised"
+                    .formatted(culprit, forbiddenUntil)));
+  }
+}

@@ -1,0 +1,242 @@
+package dev.ringo.standby;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.ByteArrays;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ErasuresImage;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.replication.Appender;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutCondition;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.scan.Scans;
+import dev.ringo.request.write.Puts;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Appends the entries of a source to its standby, exactly once and in order. Each entry records its
+ * position in the source, so the standby's position is that of its last entry. An append names the
+ * position that it follows, and the owner accepts it only if the log has not grown since that was
+ * checked. Stages fail with a {@link ReadException}. Thread-safe.
+ */
+public record StandbyLog(
+    ActorSystem<?> system,
+    MetadataLog log,
+    ClusterClock clock,
+    Catalog catalog,
+    RequestSender requests,
+    Puts puts,
+    ObjectLog objects) {
+  /** The number of indexes at the end of the log that are searched first. */
+  private static final int TAIL = 8;
+
+  private static final int PAGE_SIZE = 10_000;
+
+  private static final Set<PutStatus> DECIDED =
+      Set.of(PutStatus.STORED, PutStatus.CONFLICT, PutStatus.SEALED, PutStatus.FULL);
+
+  private static final Failure NO_OWNER =
+      new Failure(Failure.Reason.TIMEOUT, "no owner of the standby accepted the entries in time");
+  private static final Failure MOVED =
+      new Failure(
+          Failure.Reason.KEY_EXISTS,
+          "the standby is at another position: read it, and resume there");
+
+  /**
+   * The end of a standby's log.
+   *
+   * @param position the cursor in the source after its last entry
+   */
+  private record End(DomainName domain, ScanCursor cursor, ScanCursor position) {}
+
+  private record Append(
+      Standbys.Pair pair, ScanCursor after, List<MirroredEntry> entries, long deadlineNanos) {}
+
+  StandbyLocks locksOf(ChunkInfo standby) {
+    return new StandbyLocks(system, clock, objects, standby, catalog.policy(standby.domain()));
+  }
+
+  /** Returns the cursor in the source from which a standby needs entries. */
+  public CompletionStage<ScanCursor> position(Standbys.Pair pair) {
+    return Standbys.find(catalog, pair)
+        .thenCompose(it -> endOf(it.domain()))
+        .thenApply(End::position);
+  }
+
+  private CompletionStage<End> endOf(DomainName domain) {
+    return page(domain, Scans.END)
+        .thenApply(ScanResult.Page::next)
+        .thenCompose(
+            end ->
+                positionBefore(
+                        domain, new ScanCursor(end.chunk(), Math.max(1, end.index() - TAIL)), end)
+                    .thenApply(position -> new End(domain, end, position)));
+  }
+
+  /**
+   * Searches a range, and then earlier ones. If the last entries were erased or compacted, the
+   * mirror reads them again, which is harmless because no entry follows them.
+   */
+  private CompletionStage<ScanCursor> positionBefore(
+      DomainName domain, ScanCursor from, ScanCursor end) {
+    long chunk = from.index() > 1 ? from.chunk() : from.chunk() - 1;
+    return lastPosition(domain, from, end, Optional.empty())
+        .thenComposeAsync(
+            found ->
+                found.isPresent() || chunk < catalog.policy(domain).first()
+                    ? completedFuture(found.orElse(ScanCursor.START))
+                    : positionBefore(domain, new ScanCursor(chunk, 1), from),
+            system.executionContext());
+  }
+
+  private CompletionStage<Optional<ScanCursor>> lastPosition(
+      DomainName domain, ScanCursor from, ScanCursor end, Optional<ScanCursor> before) {
+    return page(domain, from)
+        .thenComposeAsync(
+            page -> {
+              Optional<ScanCursor> last =
+                  page.entries().stream()
+                      .filter(it -> it.next().compareTo(end) <= 0)
+                      .flatMap(it -> it.value().arrival().stream())
+                      .flatMap(it -> ScanCursor.parse(it.source()).stream())
+                      .reduce((earlier, later) -> later)
+                      .or(() -> before);
+              return page.more().isEmpty() || page.next().compareTo(end) >= 0
+                  ? completedFuture(last)
+                  : lastPosition(domain, page.next(), end, last);
+            },
+            system.executionContext());
+  }
+
+  private CompletionStage<ScanResult.Page> page(DomainName domain, ScanCursor from) {
+    return objects
+        .heads(domain, from, PAGE_SIZE)
+        .thenApply(result -> (ScanResult.Page) FailedResult.orThrow(result));
+  }
+
+  /**
+   * Appends inline values, or one blob, whose file it deletes. Omits the entries that are erased.
+   * Fails with {@link Failure.Reason#KEY_EXISTS} if the standby is not at the given position.
+   *
+   * @return the new position
+   */
+  public CompletionStage<ScanCursor> append(
+      Standbys.Pair pair, ScanCursor after, List<MirroredEntry> entries) {
+    MirroredEntry first = entries.get(0);
+    // Allows for replication at 1 MB/s.
+    long deadline =
+        System.nanoTime()
+            + Standbys.TIMEOUT.toNanos()
+            + TimeUnit.MICROSECONDS.toNanos(first.content().length());
+    Append append = new Append(pair, after, entries, deadline);
+    return first
+        .content()
+        .file()
+        .map(
+            blob ->
+                puts.putWith(
+                    catalog.current(pair.name()),
+                    first.key(),
+                    first.id(),
+                    blob,
+                    deadline,
+                    () -> attempt(append)))
+        .orElseGet(() -> attempt(append));
+  }
+
+  /** Reads the policy after the end, so that no entry can follow a write to a promoted domain. */
+  private CompletionStage<ScanCursor> attempt(Append append) {
+    return endOf(catalog.current(append.pair().name()))
+        .thenCompose(
+            end ->
+                Standbys.find(catalog, append.pair())
+                    .thenCompose(standby -> attempt(append, standby, end)));
+  }
+
+  private CompletionStage<ScanCursor> attempt(Append append, ChunkInfo standby, End end) {
+    if (!end.position().equals(append.after()) || !end.domain().equals(standby.domain())) {
+      throw new ReadException(MOVED);
+    } else if (!append.entries().stream().allMatch(MirroredEntry::isWellFormed)) {
+      throw new ReadException(
+          new Failure(
+              Failure.Reason.INVALID,
+              "an entry has unknown attributes: upgrade the standby first"));
+    }
+    ErasuresImage erasures = log.image().erasures();
+    return locksOf(standby)
+        .admit(
+            append.entries().stream()
+                .filter(it -> !erasures.isErased(standby, it.identity()))
+                .toList())
+        .thenCompose(
+            admitted ->
+                send(admitted.entries(), end, append.deadlineNanos())
+                    .thenCompose(
+                        isStored -> isStored ? positionAfter(admitted, end) : attempt(append)));
+  }
+
+  private static CompletionStage<ScanCursor> positionAfter(
+      StandbyLocks.Admitted stored, End before) {
+    List<MirroredEntry> all = stored.entries();
+    return stored.refusal().isPresent()
+        ? CompletableFuture.failedStage(new ReadException(stored.refusal().get()))
+        : completedFuture(all.isEmpty() ? before.position() : all.get(all.size() - 1).position());
+  }
+
+  /** Returns false if the log has another end by now, as after a takeover or a rollover. */
+  private CompletionStage<Boolean> send(List<MirroredEntry> entries, End end, long deadlineNanos) {
+    if (entries.isEmpty()) {
+      return completedFuture(true);
+    }
+    Instant now = clock.now();
+    byte[] frames = ByteArrays.concat(entries.stream().map(it -> it.encode(now)).toList());
+    ChunkId chunk = ChunkId.of(end.cursor().chunk(), end.domain());
+    PutCondition unchanged = new PutCondition(end.cursor().chunk(), end.cursor().index() - 1, true);
+    return requests
+        .<PutReply>ask(
+            deadlineNanos,
+            (request, messenger) ->
+                messenger.toOwner(
+                    new ConditionalPutBatch(
+                        new PutBatch(
+                            request,
+                            chunk,
+                            false,
+                            Appender.Origin.MIRROR,
+                            frames,
+                            messenger.replyTo()),
+                        List.of(Optional.of(unchanged)),
+                        Optional.empty())),
+            reply -> DECIDED.contains(reply.statuses()[0]))
+        .thenApply(
+            reply -> {
+              PutStatus status = reply.orElseThrow(() -> new ReadException(NO_OWNER)).statuses()[0];
+              if (status == PutStatus.FULL) {
+                throw new ReadException(
+                    new Failure(Failure.Reason.FULL, "the disks of too many nodes are full"));
+              }
+              return status == PutStatus.STORED;
+            });
+  }
+}

@@ -1,0 +1,180 @@
+package dev.ringo.standby;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
+import dev.ringo.admin.Erasures;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.Refusals;
+import dev.ringo.request.admin.DomainChanges;
+import dev.ringo.request.admin.Fences;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.PolicyChange.SetStandby;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.StandbyPolicy;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Creates, extends and promotes standbys. A standby has the creation id of its source, so the
+ * hashes of erased keys are the same in both. Stages fail with a {@link ReadException}.
+ * Thread-safe.
+ */
+public record Standbys(
+    ActorSystem<?> system,
+    MetadataLog log,
+    ClusterClock clock,
+    Catalog catalog,
+    DomainChanges changes,
+    Fences fences,
+    Erasures erasures,
+    StandbyLog entries,
+    MirrorReads reads,
+    StandbyLag lag) {
+  /** The timeout of each step. */
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Failure OTHER_SOURCE =
+      new Failure(
+          Failure.Reason.LOCKED,
+          "the standby belongs to another source, or its source was deleted and created again. It may have the only copy of its data: promote or delete it");
+
+  /** A domain by its visible name, and the creation id of the source. */
+  public record Pair(DomainName name, long creation) {}
+
+  /**
+   * Returns the first chunk of a standby, with all committed changes of its policy in the catalog.
+   */
+  static CompletionStage<ChunkInfo> find(Catalog catalog, Pair pair) {
+    return MirrorReads.resolve(catalog, pair.name())
+        .thenApply(
+            found -> {
+              if (!catalog.policy(found.domain()).isStandby()) {
+                throw new ReadException(Refusals.of(Decision.NOT_STANDBY));
+              } else if (found.creation() != pair.creation()) {
+                throw new ReadException(OTHER_SOURCE);
+              }
+              return found;
+            });
+  }
+
+  /**
+   * Creates a standby unless it exists, and gives it the settings of its source.
+   *
+   * @param isLevel whether it has all entries and erasures from before these settings. Only then
+   *     does it take a compliance lock, which would forbid the earlier removals
+   */
+  public CompletionStage<Done> configure(
+      Pair pair, boolean keycache, boolean noindex, RetentionPolicy source, boolean isLevel) {
+    CreateOptions options =
+        new CreateOptions(OptionalInt.empty(), keycache, noindex, List.of(SetStandby.ON), TIMEOUT);
+    CompletionStage<?> created =
+        catalog.find(catalog.current(pair.name())).isPresent()
+            ? completedFuture(null)
+            : changes
+                .create(pair.name(), options, pair.creation())
+                .thenApply(FailedResult::orThrow);
+    return created
+        .thenCompose(any -> find(catalog, pair))
+        .thenCompose(
+            it ->
+                Source.from(
+                        StandbyPolicy.changes(
+                            catalog.policy(it.domain()), catalog.replicaCount(it), source))
+                    .filter(change -> isLevel || !(change instanceof PolicyChange.ComplianceLock))
+                    // One by one, as a record does not hold all of them.
+                    .mapAsync(1, change -> apply(it.domain(), List.of(SetStandby.ON, change)))
+                    .run(system));
+  }
+
+  private CompletionStage<Done> apply(DomainName internalName, List<PolicyChange> some) {
+    Optional<Failure> invalid = changes.validate(some);
+    if (invalid.isPresent()) {
+      throw new ReadException(invalid.get());
+    }
+    return catalog.changePolicy(internalName, some, TIMEOUT).thenApply(Standbys::require);
+  }
+
+  private static Done require(Decision outcome) {
+    if (outcome != Decision.DONE) {
+      throw new ReadException(Refusals.of(outcome));
+    }
+    return Done.done();
+  }
+
+  /** Records erasures of the source, under any domain's name. The nodes then apply them. */
+  public CompletionStage<Done> erase(Pair pair, List<Erasure> ofSource) {
+    return find(catalog, pair)
+        .thenCompose(
+            standby -> {
+              List<Erasure> missing =
+                  ofSource.stream()
+                      .map(it -> new Erasure(standby.domain(), it.id(), it.upTo(), it.timeMillis()))
+                      .filter(it -> !log.image().erasures().covers(it))
+                      .toList();
+              return missing.isEmpty()
+                  ? completedFuture(Done.done())
+                  : entries
+                      .locksOf(standby)
+                      .check(missing)
+                      .thenCompose(
+                          allowed ->
+                              Source.from(missing)
+                                  .grouped(ErasureRecord.MAX_ERASURES)
+                                  .mapAsync(1, some -> propose(standby.domain(), some))
+                                  .run(system));
+            });
+  }
+
+  private CompletionStage<Done> propose(DomainName internalName, List<Erasure> some) {
+    erasures.checkCapacity();
+    ErasureRecord record = new ErasureRecord.Mirror(internalName, some);
+    return log.propose(record, TIMEOUT)
+        .thenApply(
+            outcome ->
+                require(
+                    switch (outcome) {
+                      case APPLIED -> Decision.DONE;
+                      case REJECTED ->
+                          catalog.isRecoveryUnconfirmed() ? Decision.PAUSED : Decision.NOT_STANDBY;
+                      case UNAVAILABLE, UNKNOWN -> Decision.UNAVAILABLE;
+                    }));
+  }
+
+  /**
+   * Makes a standby writable. When this completes, all nodes accept writes, and no further entry of
+   * a mirror commits. Can be repeated.
+   */
+  public CompletionStage<Void> promote(DomainName name) {
+    return MirrorReads.resolve(catalog, name)
+        .thenCompose(
+            found -> {
+              if (catalog.policy(found.domain()).bucket().standby().isEmpty()) {
+                throw new ReadException(
+                    new Failure(
+                        Failure.Reason.INVALID,
+                        "this is not a standby: select the standby's cluster"));
+              }
+              return apply(found.domain(), List.of(SetStandby.OFF))
+                  .thenCompose(
+                      done -> fences.enforce(found.domain(), System.nanoTime() + TIMEOUT.toNanos()))
+                  .thenCompose(enforced -> log.awaitLeases());
+            });
+  }
+}

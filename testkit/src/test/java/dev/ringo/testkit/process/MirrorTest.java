@@ -1,0 +1,607 @@
+package dev.ringo.testkit.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.embedded.Services;
+import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.node.Main;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectLock;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.replication.Appender;
+import dev.ringo.replication.PutCondition;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.request.object.Content;
+import dev.ringo.request.object.ObjectLog;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.standby.MirroredEntry;
+import dev.ringo.standby.StandbyLag;
+import dev.ringo.standby.Standbys;
+import dev.ringo.testkit.RingoCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mirrors buckets from one node to a standby of three. */
+@Tag("system")
+final class MirrorTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final String VERSIONING =
+      "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+  private static final String TAGS =
+      "<Tagging><TagSet><Tag><Key>a</Key><Value>%s</Value></Tag></TagSet></Tagging>";
+  private static final String LARGE = "large ".repeat(50_000);
+  private static final byte[] KEY = "k".getBytes(UTF_8);
+
+  @AutoClose private static RingoCluster source;
+  @AutoClose private static RingoCluster standby;
+
+  private final String name = "b-" + UUID.randomUUID();
+  private final DomainName domain = DomainName.of(name);
+
+  @BeforeAll
+  static void start() {
+    source = RingoCluster.startOnDisk(1, "ringo.domain.chunk-size=512KiB");
+    standby =
+        RingoCluster.startOnDisk(
+            3, "ringo.domain.chunk-size=256KiB", "ringo.value.lifecycle-day=1s");
+  }
+
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
+  }
+
+  private static HttpResponse<String> send(
+      RingoCluster cluster, String method, String path, String body, String... headers) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(cluster.gateways().get(0) + path))
+            .timeout(TIMEOUT)
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .header("Ringo-Command", "s3");
+    for (int i = 0; i < headers.length; i += 2) {
+      request.header(headers[i], headers[i + 1]);
+    }
+    return await(HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()));
+  }
+
+  private HttpResponse<String> s3(
+      RingoCluster cluster, String method, String suffix, String body, String... headers) {
+    return send(cluster, method, "/mon/s3/" + name + suffix, body, headers);
+  }
+
+  private HttpResponse<String> write(String method, String suffix, String body, String... headers) {
+    HttpResponse<String> reply = s3(source, method, suffix, body, headers);
+    assertThat(reply.statusCode()).as(reply.body()).isBetween(200, 299);
+    return reply;
+  }
+
+  private String put(String key, String body, String... headers) {
+    return write("PUT", "/" + key, body, headers)
+        .headers()
+        .firstValue("x-amz-version-id")
+        .orElse("");
+  }
+
+  private String putLocked(String key, String mode) {
+    String until =
+        Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS).toString();
+    return put(
+        key,
+        "locked",
+        "x-amz-object-lock-mode",
+        mode,
+        "x-amz-object-lock-retain-until-date",
+        until);
+  }
+
+  private String putInOnePart(String key, String body) {
+    String started = write("POST", "/" + key + "?uploads", "").body();
+    String upload = "/" + key + "?uploadId=" + started.replaceAll("(?s).*<UploadId>(\\w+).*", "$1");
+    String etag =
+        write("PUT", upload + "&partNumber=1", body).headers().firstValue("ETag").orElseThrow();
+    String parts =
+        "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>";
+    return write("POST", upload, parts.formatted(etag))
+        .headers()
+        .firstValue("x-amz-version-id")
+        .orElse("");
+  }
+
+  private void createWithLock() {
+    write("PUT", "", "", "x-amz-bucket-object-lock-enabled", "true");
+  }
+
+  private String[] mirrorArguments(String... options) {
+    String to = standby.gateways().stream().map(URI::toString).collect(Collectors.joining(","));
+    return Stream.concat(
+            Stream.of("mirror", name, "--url=" + source.gateways().get(0), "--to=" + to),
+            Stream.of(options))
+        .toArray(String[]::new);
+  }
+
+  /** Returns the output. */
+  private static String run(int exitCode, String... arguments) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream before = System.out;
+    System.setOut(new PrintStream(output, true, UTF_8));
+    try {
+      assertThat(Main.ringo(arguments).execute(arguments))
+          .as(output.toString(UTF_8))
+          .isEqualTo(exitCode);
+      return output.toString(UTF_8);
+    } finally {
+      System.setOut(before);
+    }
+  }
+
+  private void catchUp() {
+    run(0, mirrorArguments("--once"));
+  }
+
+  private void assertStops(String reason) {
+    assertThat(run(1, mirrorArguments("--once"))).contains(reason);
+    assertThat(state().problem()).get().asString().contains(reason);
+  }
+
+  private void promote() {
+    run(0, "promote", name, "--url=" + standby.gateways().get(0));
+  }
+
+  /** Runs a mirror until it is closed. */
+  private AutoCloseable startMirror() {
+    String[] arguments = mirrorArguments();
+    Thread thread = new Thread(() -> Main.ringo(arguments).execute(arguments));
+    thread.start();
+    return () -> {
+      thread.interrupt();
+      thread.join(TIMEOUT.toMillis());
+      assertThat(thread.isAlive()).isFalse();
+    };
+  }
+
+  private static Standbys standbys() {
+    return Services.of(standby.system(0)).standbys();
+  }
+
+  private StandbyLag.State state() {
+    return await(standbys().lag().states()).stream()
+        .filter(it -> it.name().equals(domain))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private Standbys.Pair pair() {
+    Catalog catalog = Services.of(source.system(0)).member().catalog();
+    return new Standbys.Pair(
+        domain, catalog.find(catalog.current(domain)).orElseThrow().creation());
+  }
+
+  private List<ObjectEntry> logOf(RingoCluster cluster) {
+    ObjectLog log = Services.of(cluster.system(0)).objects().log();
+    List<ObjectEntry> entries = new ArrayList<>();
+    Optional<Scan> rest = Optional.of(Scan.of(ScanCursor.START));
+    while (rest.isPresent()) {
+      var page =
+          (ScanResult.Page) FailedResult.orThrow(await(log.changes(domain, rest.get(), 1000)));
+      page.entries()
+          .forEach(
+              it ->
+                  entries.add(
+                      new ObjectEntry(
+                          it.value().entry(), 0, it.value().length(), it.value().metadata())));
+      rest = page.more();
+    }
+    return entries;
+  }
+
+  /** Writes as somebody who has taken over the source's nodes. */
+  private void forge(Attributes entry, String content) {
+    await(
+        Services.of(source.system(0))
+            .objects()
+            .log()
+            .append(
+                domain, KEY, Content.of(content.getBytes(UTF_8)), entry.applyTo(Metadata.NONE)));
+  }
+
+  private void forgeErasure(Optional<EntryId> entry) {
+    Erasure erasure =
+        new Erasure(
+            domain, Erasure.idOf(pair().creation(), KEY, entry), Instant.now().getEpochSecond(), 1);
+    await(
+        Services.of(source.system(0))
+            .member()
+            .log()
+            .propose(new ErasureRecord.Reinstate(List.of(erasure)), TIMEOUT));
+  }
+
+  private ObjectVersion currentVersion() {
+    return await(
+            Services.of(source.system(0)).objects().log().describe(domain, KEY, Optional.empty()))
+        .orElseThrow();
+  }
+
+  private void assertEqualReplies(String... suffixes) {
+    for (String suffix : suffixes) {
+      assertThat(s3(standby, "GET", suffix, "").body())
+          .as(suffix)
+          .isEqualTo(write("GET", suffix, "").body());
+    }
+  }
+
+  @Test
+  void aStandbyHasEverythingAndRefusesWritersUntilItsPromotion() {
+    createWithLock();
+    put("k", LARGE, "x-amz-meta-a", "b");
+    write("DELETE", "/k?versionId=" + put("k", "removed"), "");
+    write("DELETE", "/marked", "");
+    putInOnePart("parts", LARGE);
+    write("POST", "/open?uploads", "");
+    putLocked("locked", "COMPLIANCE");
+    write("PUT", "/k?tagging", TAGS.formatted("object"));
+    write("PUT", "/k?legal-hold", "<LegalHold><Status>ON</Status></LegalHold>");
+    write("PUT", "?tagging", TAGS.formatted("bucket"));
+    catchUp();
+    write(
+        "DELETE",
+        "/governed?versionId=" + putLocked("governed", "GOVERNANCE"),
+        "",
+        "x-amz-bypass-governance-retention",
+        "true");
+    write("PUT", "?tagging", TAGS.formatted("changed"));
+    catchUp();
+
+    assertEqualReplies(
+        "?versions",
+        "?uploads",
+        "?tagging",
+        "?object-lock",
+        "/k",
+        "/k?tagging",
+        "/k?legal-hold",
+        "/parts",
+        "/locked?retention");
+    assertThat(run(0, mirrorArguments("--check"))).contains("equal, 4 versions");
+    assertThat(
+            List.of(
+                s3(standby, "PUT", "/k", "x"),
+                s3(standby, "DELETE", "/k", ""),
+                s3(standby, "POST", "/k?uploads", ""),
+                s3(standby, "PUT", "?tagging", TAGS.formatted("own")),
+                send(standby, "POST", "/mon/data/" + name + "/k", "x"),
+                send(standby, "POST", "/mon/data/" + name + "/k?restore=100000001", "x"),
+                send(standby, "DELETE", "/mon/data/" + name + "/parts", ""),
+                send(standby, "POST", "/mon/retention/" + name + "?quota=1", "")))
+        .allSatisfy(reply -> assertThat(reply.body()).contains("this is a standby"));
+
+    promote();
+    promote();
+    assertThat(s3(standby, "PUT", "/k", "own").statusCode()).isEqualTo(200);
+    put("k", "late");
+    assertStops("never overwritten");
+    assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("own");
+  }
+
+  @Test
+  void twoMirrorsStoreEachEntryOnceAndInOrderAcrossAFailover() throws Exception {
+    await(source.client(0).create(domain, CreateOptions.within(TIMEOUT)));
+    AtomicBoolean isWriting = new AtomicBoolean(true);
+    CompletableFuture<?> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 1; isWriting.get(); i++) {
+                byte[] value = new byte[i % 200 == 0 ? 300_000 : 100];
+                FailedResult.orThrow(
+                    await(source.client(0).put(domain, KEY, value, PutOptions.within(TIMEOUT))));
+                LockSupport.parkNanos(5_000_000);
+              }
+            });
+    AutoCloseable first = startMirror();
+    AutoCloseable second = startMirror();
+    try (first;
+        second) {
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> logOf(standby).size() > 400);
+      int owner =
+          Awaitility.await()
+              .atMost(TIMEOUT)
+              .until(
+                  () ->
+                      await(standby.client(0).replicasOf(domain, TIMEOUT)).stream()
+                          .filter(ChunkStatus::owner)
+                          .max(Comparator.comparingLong(it -> it.state().info().number())),
+                  Optional::isPresent)
+              .map(it -> standby.indexOf(it.node().id()))
+              .orElseThrow();
+      standby.crash(owner);
+      isWriting.set(false);
+      await(writer);
+      standby.restart(owner);
+      List<ObjectEntry> written = logOf(source);
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(() -> assertThat(logOf(standby)).isEqualTo(written));
+    } finally {
+      isWriting.set(false);
+      standby.awaitHealthy();
+    }
+  }
+
+  @Test
+  void theOwnerOfAPromotedBucketRefusesAMirrorWhoseGatewayKnowsNothingOfIt() {
+    write("PUT", "", "");
+    catchUp();
+    promote();
+    ScanCursor end = await(standbys().reads().endOf(domain));
+    byte[] entry = Frame.encode(EntryId.at(1), 0, KEY, KEY);
+    List<Optional<PutCondition>> atEnd =
+        List.of(Optional.of(new PutCondition(0, end.index() - 1, true)));
+
+    Optional<PutReply> reply =
+        await(
+            Services.of(standby.system(0))
+                .requests()
+                .<PutReply>ask(
+                    System.nanoTime() + TIMEOUT.toNanos(),
+                    (request, messenger) ->
+                        messenger.toOwner(
+                            new ConditionalPutBatch(
+                                new PutBatch(
+                                    request,
+                                    ChunkId.of(0, domain),
+                                    false,
+                                    Appender.Origin.MIRROR,
+                                    entry,
+                                    messenger.replyTo()),
+                                atEnd,
+                                Optional.empty())),
+                    it -> it.statuses()[0] != PutStatus.UNAVAILABLE));
+
+    assertThat(reply.orElseThrow().statuses()).containsExactly(PutStatus.CONFLICT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "removal",
+        "weaker lock",
+        "erasure of the key",
+        "erasure of a part",
+        "erasure of a lock"
+      })
+  void aSourceThatWasTakenOverCannotDestroyALockedVersion(String attack) {
+    createWithLock();
+    putInOnePart("k", "precious");
+    String until =
+        Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS).toString();
+    write(
+        "PUT",
+        "/k?retention",
+        "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>%s</RetainUntilDate></Retention>"
+            .formatted(until));
+    catchUp();
+    put("before", "copied");
+    ObjectVersion version = currentVersion();
+    Function<EntryKind, Optional<EntryId>> idOf =
+        kind ->
+            logOf(source).stream().filter(it -> it.kind() == kind).map(ObjectEntry::id).findAny();
+
+    switch (attack) {
+      case "removal" -> forge(Attributes.removalOf(version), "");
+      case "weaker lock" ->
+          forge(
+              new ObjectLock(Optional.empty(), Optional.empty(), 9)
+                  .applyTo(Attributes.NONE)
+                  .asUpdateOf(version),
+              "");
+      case "erasure of the key" -> forgeErasure(Optional.empty());
+      case "erasure of a part" -> forgeErasure(idOf.apply(EntryKind.PART));
+      default -> forgeErasure(idOf.apply(EntryKind.UPDATE));
+    }
+
+    assertStops("locked for compliance until " + until);
+    assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("precious");
+    assertThat(s3(standby, "GET", "/k?retention", "").body()).contains(until);
+    assertThat(s3(standby, "GET", "/before", "").body()).isEqualTo("copied");
+  }
+
+  @Test
+  void aForgedRepetitionDoesNotReplaceALockedVersionAndFailsTheCheck() {
+    createWithLock();
+    putLocked("k", "COMPLIANCE");
+    catchUp();
+
+    forge(Attributes.of(EntryKind.VALUE).restoredFrom(currentVersion().entry().id()), "forged");
+    put("later", "x");
+    catchUp();
+
+    assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("locked");
+    assertThat(run(1, mirrorArguments("--check")))
+        .contains("k, entry", "only at the standby", "only at the source")
+        .doesNotContain("later");
+  }
+
+  @Test
+  void erasuresLeaveNoByteAndPrecedeTheLockThatFollowedThem() {
+    String secret = UUID.randomUUID().toString();
+    write("PUT", "", "");
+    put(secret, secret);
+    putInOnePart(secret, LARGE + secret);
+    put("k", "replaced");
+    put("deleted", "x");
+    catchUp();
+    assertThat(filesWith(secret)).isNotEmpty();
+
+    FailedResult.orThrow(await(source.client(0).erase(domain, secret.getBytes(UTF_8), TIMEOUT)));
+    put("k", "kept");
+    write("DELETE", "/deleted", "");
+    Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+    await(
+        source
+            .client(0)
+            .changePolicy(domain, List.of(PolicyChange.complianceLock(tomorrow)), TIMEOUT));
+    catchUp();
+
+    assertEqualReplies("?versions", "/k");
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(filesWith(secret)).isEmpty());
+    forge(Attributes.of(EntryKind.VALUE).asNullVersion(), "overwritten");
+    assertStops("locked for compliance");
+    assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("kept");
+  }
+
+  private static List<Path> filesWith(String text) {
+    return IntStream.range(0, standby.size())
+        .mapToObj(node -> FileSearch.filesWith(standby.node(node).directory().orElseThrow(), text))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  @Test
+  void aRemovedObjectWhosePartsMayBeCompactedNeverBecomesVisible() {
+    write("PUT", "", "");
+    putInOnePart("removed", "x");
+    putInOnePart("kept", "y");
+    write("DELETE", "/removed", "");
+
+    catchUp();
+
+    assertThat(logOf(standby)).filteredOn(it -> it.kind() == EntryKind.MANIFEST).hasSize(1);
+    assertEqualReplies("?versions", "?uploads", "/kept");
+  }
+
+  @Test
+  void aStandbyOutlivesItsSourceAndIsNotOverwrittenByTheNext() {
+    write("PUT", "", "");
+    put("k", LARGE);
+    put("k2", "only copy");
+    catchUp();
+    long creation = pair().creation();
+    await(source.client(0).delete(domain, TIMEOUT));
+    run(ExitCode.NOT_FOUND, mirrorArguments("--once"));
+    write("PUT", "", "");
+
+    assertStops("deleted and created again");
+    assertThat(s3(standby, "GET", "/k2", "").body()).isEqualTo("only copy");
+    assertThat(await(standbys().entries().position(new Standbys.Pair(domain, creation))))
+        .isNotEqualTo(ScanCursor.START);
+  }
+
+  @Test
+  void aSourceThatHasLostMirroredEntriesStopsItsMirror() {
+    write("PUT", "", "");
+    put("k", "x");
+    catchUp();
+    ScanCursor position = await(standbys().entries().position(pair()));
+    ScanCursor ofOtherEpoch =
+        new ScanCursor(position.chunk(), position.index() + 1, position.tag() + 1);
+    List<MirroredEntry> lost =
+        List.of(
+            new MirroredEntry(ofOtherEpoch, EntryId.at(1), KEY, Metadata.NONE, Content.of(KEY)));
+    await(standbys().entries().append(pair(), position, lost));
+    assertThatThrownBy(() -> await(standbys().entries().append(pair(), position, lost)))
+        .hasMessageContaining("another position");
+
+    put("k", "takes its place");
+    put("k", "follows it");
+
+    assertStops("the source has lost entries");
+  }
+
+  @Test
+  void aBucketThatWasCreatedAtTheTargetIsRefused() {
+    write("PUT", "", "");
+    put("k", "x");
+    s3(standby, "PUT", "", "");
+
+    assertStops("never overwritten");
+    assertThat(logOf(standby)).isEmpty();
+  }
+
+  @Test
+  void theLagGrowsWithoutAMirrorAndNoLifecycleRuleRuns() throws Exception {
+    write("PUT", "", "");
+    write("PUT", "?versioning", VERSIONING);
+    put("k", "x");
+    write(
+        "PUT",
+        "?lifecycle",
+        "<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix></Prefix><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>");
+    catchUp();
+
+    // A day of the standby's rules takes a second.
+    Awaitility.await().atMost(TIMEOUT).until(() -> state().lag().orElseThrow().toSeconds() >= 5);
+    assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("x");
+    assertThat(send(standby, "GET", "/metrics", "").body())
+        .containsPattern("(?m)^ringo_standby_lag_seconds (?!0\\.0$)");
+    assertThat(run(0, "status", "--url=" + standby.gateways().get(0))).contains("standbys: ");
+
+    AutoCloseable mirror = startMirror();
+    try (mirror) {
+      Awaitility.await().atMost(TIMEOUT).until(() -> state().lag().orElseThrow().toSeconds() < 5);
+      // The source is idle, so only the standby's list shows this.
+      await(standby.client(0).delete(domain, TIMEOUT));
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> s3(standby, "GET", "/k", "").body().equals("x"));
+    }
+    promote();
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(() -> s3(standby, "GET", "/k", "").statusCode() == 404);
+  }
+}
