@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Sums up the standbys that a caller may read. */
+/** Sums up all standbys, as a monitor has no permissions. Names those that a caller may read. */
 final class StandbyReplies {
   private static final int MAX_NAMED = 20;
   private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
@@ -21,12 +21,12 @@ final class StandbyReplies {
 
   /** Returns empty if there is no standby and no mirror. */
   static Optional<HealthReply.Standby> of(List<StandbyLag.State> all, Caller caller) {
-    List<StandbyLag.State> shown = all.stream().filter(it -> caller.mayRead(it.name())).toList();
-    List<StandbyLag.State> standbys = shown.stream().filter(StandbyLag.State::isStandby).toList();
+    List<StandbyLag.State> standbys = all.stream().filter(StandbyLag.State::isStandby).toList();
     Optional<StandbyLag.State> slowest =
         standbys.stream().max(Comparator.comparing(it -> it.lag().orElse(NEVER)));
     List<HealthReply.MirrorProblem> problems =
-        shown.stream()
+        all.stream()
+            .filter(it -> caller.mayRead(it.name()))
             .flatMap(
                 it ->
                     it
@@ -37,11 +37,11 @@ final class StandbyReplies {
     return Optional.of(
             new HealthReply.Standby(
                 standbys.size(),
-                slowest.map(it -> it.name().toString()),
+                slowest.map(StandbyLag.State::name).filter(caller::mayRead).map(Object::toString),
                 slowest.flatMap(StandbyLag.State::lag).map(lag -> lag.toMillis() / 1000.0),
-                problems.size(),
+                all.stream().filter(it -> it.problem().isPresent()).count(),
                 problems.stream().limit(MAX_NAMED).toList()))
-        .filter(any -> !shown.isEmpty());
+        .filter(any -> !all.isEmpty());
   }
 
   static Stream<MetricSnapshot> metrics(Optional<HealthReply.Standby> standby) {

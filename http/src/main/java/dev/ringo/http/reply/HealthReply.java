@@ -111,7 +111,7 @@ public record HealthReply(
   /**
    * The standbys of this cluster.
    *
-   * @param slowest the one with the highest lag
+   * @param slowest the one with the highest lag, if the caller may read it
    * @param lagSeconds its lag; empty if it has never been level with its source
    * @param stopped the number of domains whose mirror has stopped, of which some are named
    */

@@ -239,6 +239,45 @@ final class TokensTest {
   }
 
   @Test
+  void aMirrorListsWhatItMayReadAndReportsOnWhatItAdministers() throws IOException {
+    String mirror = create("mirror", "admin=copy&read=original&write=foreign");
+    for (String name : List.of("original", "foreign")) {
+      assertThat(asAdmin("POST", "/mon/data/" + name + "?create").status()).isEqualTo(200);
+    }
+    String list = send(mirror, "GET", "/mon/mirror", "").text();
+    assertThat(list).contains("original").doesNotContain("foreign");
+    String creation = new ObjectMapper().readTree(list).get("creation").asText();
+    String settings =
+        send(mirror, "GET", "/mon/mirror/original/settings?creation=" + creation, "").text();
+    assertThat(send(mirror, "POST", "/mon/mirror/copy/settings?creation=1", settings).status())
+        .isEqualTo(200);
+    String monitor = create("monitor", "");
+    assertThat(send(monitor, "GET", "/metrics", "").text())
+        .contains("ringo_standby_domains 1.0", "ringo_standby_lag_seconds +Inf");
+
+    String own = "{\"path\":\"copy\",\"lag_millis\":900000,\"problem\":\"diverged\"}";
+    for (String other : List.of("original", "foreign", "c%6Fpy2")) {
+      String reports = "[%s,{\"path\":\"%s\",\"problem\":\"x\"}]".formatted(own, other);
+      assertThat(send(mirror, "POST", "/mon/mirror", reports).status()).as(other).isEqualTo(403);
+    }
+    assertThat(asAdmin("GET", "/mon/ring/health").text()).contains("\"stopped\":0");
+    assertThat(send(mirror, "POST", "/mon/mirror", "[" + own + "]").status()).isEqualTo(200);
+    node.eventually(
+        () ->
+            assertThat(send(mirror, "GET", "/mon/ring/health", "").text())
+                .contains("\"slowest\":\"copy\"", "\"reason\":\"diverged\""));
+
+    // The token of Prometheus has no permissions, and must still raise the alerts.
+    assertThat(send(monitor, "GET", "/metrics", "").text())
+        .contains("ringo_standby_stopped_domains 1.0")
+        .containsPattern("ringo_standby_lag_seconds 9\\d\\d\\.");
+    assertThat(send(monitor, "GET", "/mon/ring/health", "").text())
+        .contains("\"lag_seconds\":9", "\"stopped\":1")
+        .doesNotContain("\"copy\"", "diverged");
+    assertThat(send(mirror, "GET", "/mon/table/ringo.standbys", "").status()).isEqualTo(403);
+  }
+
+  @Test
   void theNameOfTheTokensInBackupsIsReserved() {
     for (String target :
         new String[] {

@@ -81,13 +81,10 @@ final class ProgressLines {
             .lagSeconds()
             .map(seconds -> "has a lag of " + time(Duration.ofSeconds(Math.round(seconds))))
             .orElse("has never been level with its source");
-    standby
-        .slowest()
-        .ifPresent(
-            slowest ->
-                lines.add(
-                    "standbys: %d; the slowest, %s, %s"
-                        .formatted(standby.domains(), slowest, lag)));
+    if (standby.domains() > 0) {
+      String name = standby.slowest().map(it -> ", " + it + ",").orElse("");
+      lines.add("standbys: %d; the slowest%s %s".formatted(standby.domains(), name, lag));
+    }
     standby
         .problems()
         .forEach(it -> lines.add("mirror stopped: " + it.domain() + ": " + it.reason()));
