@@ -345,6 +345,116 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/mirror:
+    get:
+      summary: Lists the domains and tables that the token may read, for `ringo mirror`
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: NDJSON with `domain`, `path`, `creation`, `table`, `standby`, `next`, `revision` and `expired`, and an end marker
+          content:
+            application/x-ndjson: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Records the lag of standbys, and why their mirror has stopped
+      description: The body is an array of `path`, `lag_millis` and `problem`. The token needs `admin` for each path.
+      requestBody:
+        required: true
+        content:
+          application/json: {}
+      responses:
+        '200':
+          description: The reports are stored
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/mirror/{domain}/{resource}:
+    get:
+      summary: Returns what a mirror copies or compares
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - in: path
+          name: resource
+          required: true
+          schema:
+            type: string
+            enum: [settings, erasures, entries, hashes, end, position]
+        - $ref: '#/components/parameters/creation'
+        - $ref: '#/components/parameters/from'
+        - $ref: '#/components/parameters/limit'
+      responses:
+        '200':
+          description: JSON; NDJSON for `erasures` and `hashes`; a binary format for `entries`
+          content:
+            text/plain: {}
+            application/x-ndjson: {}
+            application/octet-stream: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Creates a standby, or adds the settings, erasures or entries of its source to it
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - in: path
+          name: resource
+          required: true
+          schema:
+            type: string
+            enum: [settings, erasures, entries]
+        - $ref: '#/components/parameters/creation'
+        - in: query
+          name: level
+          description: With `settings`, says that the standby has all earlier entries and erasures, so that it takes a compliance lock
+          allowEmptyValue: true
+          schema:
+            type: string
+        - in: query
+          name: after
+          description: With `entries`, the position that the standby must have
+          schema:
+            type: string
+        - in: query
+          name: key
+          description: With `entries`, makes the body the value of this key, instead of several small entries
+          schema:
+            type: string
+        - in: query
+          name: id
+          description: With `key`, the id of the entry
+          schema:
+            type: string
+        - in: query
+          name: position
+          description: With `key`, the cursor after the entry in the source
+          schema:
+            type: string
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: JSON, with the new `position` for `entries`. For `erasures`, NDJSON whose last line is the end marker or an error
+          content:
+            text/plain: {}
+            application/x-ndjson: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/promote/{domain}:
+    post:
+      summary: Makes a standby writable, and shuts its mirror out. Can be repeated, but not undone
+      parameters:
+        - $ref: '#/components/parameters/domain'
+      responses:
+        '200':
+          description: All nodes accept writes
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/retention/{domain}:
     get:
       summary: Returns the retention policy of a domain
@@ -722,6 +832,8 @@ paths:
         and either `leader`, `voters` and `voters_up`, or the `problem`. Its `copies` list `node`, `role` (`leader`,
         `voter` or `observer`) and, for a reachable node, `lag` in entries. `slow_stores` names the nodes whose disks are
         much slower than those of their peers. `s3_port` is this node's configured S3 port, unless that is off.
+        With standbys, `standby` has the number of these `domains`, the `slowest`, its `lag_seconds` unless it was never
+        level, the number of `stopped` mirrors, and up to 20 `problems` with `domain` and `reason`.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1157,6 +1269,13 @@ components:
       name: key
       description: 'A key of 1 to 4096 bytes, percent-encoded'
       required: true
+      schema:
+        type: string
+    creation:
+      in: query
+      name: creation
+      required: true
+      description: The creation id of the source's domain in hex, as in /mon/mirror
       schema:
         type: string
     from:

@@ -63,6 +63,7 @@ final class OpenApiTest {
                 .replace("{domain}", "D")
                 .replace("{table}", "T")
                 .replace("{key}", "K")
+                .replace("{resource}", "settings")
             + "?name="
             + name;
     return node.send(method, target, "");

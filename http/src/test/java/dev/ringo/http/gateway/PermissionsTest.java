@@ -116,6 +116,7 @@ final class PermissionsTest {
     return path.replace("DOMAIN", "mine")
         .replace("TABLE", "mine")
         .replace("KEY", "k")
+        .replace("RESOURCE", "settings")
         .replace("ADDRESS", "nobody")
         .replace("NODE", FakeRingo.NODE.toString())
         .replace("CHUNK", "0x1")
@@ -163,6 +164,23 @@ final class PermissionsTest {
   }
 
   @Test
+  void aReaderReadsEveryResourceOfAMirrorAndOnlyAnAdministratorWrites() {
+    for (String resource :
+        List.of("settings", "erasures", "entries", "hashes", "end", "position")) {
+      String target = "/mon/mirror/mine/" + resource + "?creation=1&after=0:1";
+      Map.of("GET", "read", "POST", "admin")
+          .forEach(
+              (method, right) ->
+                  SECRETS.forEach(
+                      (token, secret) ->
+                          assertThat(
+                                  List.of(401, 403).contains(send(method, target, secret).status()))
+                              .as("%s %s is refused, %s", method, target, token)
+                              .isEqualTo(!isEnough(token, right))));
+    }
+  }
+
+  @Test
   void noParameterBypassesTheDocumentedPermission() {
     for (Request request : requests) {
       String path = request.target().split("\\?", 2)[0];
@@ -190,6 +208,7 @@ final class PermissionsTest {
     for (String path : Route.paths()) {
       String target =
           target(path.replaceAll("<(domain|table)>", "mine").replace("<key>", "k"))
+              .replace("<resource>", "settings")
               .replaceAll("<(name|address)>", "nobody");
       List<Request> documented =
           requests.stream().filter(one -> one.target().split("\\?", 2)[0].equals(target)).toList();
