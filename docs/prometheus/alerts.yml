@@ -128,6 +128,29 @@ groups:
         annotations:
           summary: No backup has succeeded in the last 36 hours.
           runbook: docs/operations/backup.md
+      # Each node of a standby cluster exports the same figures. The lag keeps growing while no mirror runs.
+      - alert: RingoStandbyLags
+        expr: max(ringo_standby_lag_seconds < +Inf) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby is {{ $value | humanizeDuration }} behind its source. Check that its mirror runs.
+          runbook: docs/operations/second-site.md
+      # An infinite lag hides that of the other standbys, so this must not wait much longer than the alert above.
+      - alert: RingoStandbyIncomplete
+        expr: max(ringo_standby_lag_seconds) == +Inf
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby has never been level with its source. Its first copy still runs, or its mirror has died.
+          runbook: docs/operations/second-site.md
+      - alert: RingoMirrorStopped
+        expr: max(ringo_standby_stopped_domains) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The mirror has stopped for {{ $value }} buckets or domains.
+          runbook: docs/operations/second-site.md
       - alert: RingoRequestsFail
         expr: >-
           sum(rate(ringo_http_request_duration_seconds_count{code=~"408|5.."}[5m]))

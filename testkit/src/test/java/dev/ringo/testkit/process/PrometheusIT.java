@@ -74,6 +74,23 @@ final class PrometheusIT {
     }
   }
 
+  @Test
+  void theAlertsOfAStandbyFireAndClear() throws Exception {
+    Programs.assumeInstalled("prometheus");
+    Path output = directory.resolve("promtool.log");
+    Process test =
+        new ProcessBuilder("promtool", "test", "rules", "src/test/resources/alerts-test.yml")
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      EVENTUALLY.until(() -> !test.isAlive());
+      assertThat(test.exitValue()).as(Files.readString(output)).isZero();
+    } finally {
+      test.destroyForcibly();
+    }
+  }
+
   /** Starts Prometheus with these files. Changes only addresses, and times that are too long. */
   private Process startPrometheus(List<ProcessNode> nodes) throws IOException {
     String targets =
