@@ -354,6 +354,24 @@
                       </mapper>
                     </data>
                     <data>
+                      <src>${project.basedir}/src/main/package/ringo-mirror.service</src>
+                      <type>file</type>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/lib/systemd/system</prefix>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/src/main/package/ringo-mirror.env</src>
+                      <dst>/etc/default/ringo-mirror</dst>
+                      <type>file</type>
+                      <conffile>true</conffile>
+                      <mapper>
+                        <type>perm</type>
+                        <filemode>600</filemode>
+                      </mapper>
+                    </data>
+                    <data>
                       <src>${project.basedir}/src/main/package/copyright</src>
                       <type>file</type>
                       <mapper>

@@ -26,6 +26,14 @@
       <outputDirectory>conf</outputDirectory>
     </file>
     <file>
+      <source>src/main/package/ringo-mirror.service</source>
+      <outputDirectory>conf</outputDirectory>
+    </file>
+    <file>
+      <source>src/main/package/ringo-mirror.env</source>
+      <outputDirectory>conf</outputDirectory>
+    </file>
+    <file>
       <source>src/main/package/compiler-directives.json</source>
       <outputDirectory>lib</outputDirectory>
     </file>

@@ -122,4 +122,17 @@ final class DiskSetupTest {
                             "(#|Description=|ExecStart=|Environment=.RINGO_START_COMMAND=).*"))
                 .toList());
   }
+
+  @Test
+  void theMirrorHasTheSandboxOfTheService() throws IOException {
+    Path units = Path.of("src", "main", "package");
+    assertThat(Files.readAllLines(units.resolve("ringo-mirror.service")))
+        .containsAll(
+            Files.readAllLines(units.resolve("ringo.service")).stream()
+                .dropWhile(line -> !line.equals("CapabilityBoundingSet="))
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.replace("ProtectSystem=full", "ProtectSystem=strict"))
+                .toList())
+        .contains("CapabilityBoundingSet=");
+  }
 }
