@@ -37,6 +37,37 @@ test('the jobs are listed, and a failing one names its item and cause', async (t
   await isAccessible(page, 'a failing job');
 });
 
+test('a standby shows its lag, and why its mirror has stopped', async (t) => {
+  const { url } = cluster.nodes[0];
+  const send = async (path, options) => {
+    const reply = await fetch(url + path, options);
+    const text = await reply.text();
+    assert.ok(reply.ok, text);
+    return text;
+  };
+  const report = (fields) => send('/mon/mirror', { method: 'POST', body: JSON.stringify([{ path: 'copy', ...fields }]) });
+  const { creation } = JSON.parse((await send('/mon/mirror')).split('\n').find((line) => line.includes('"events"')));
+  const settings = await send(`/mon/mirror/events/settings?creation=${creation}`);
+  const page = await open(t, PHONE);
+  await state(page, 'ok');
+  assert.equal(await page.locator('.standbys').count(), 0);
+
+  await send('/mon/mirror/copy/settings?creation=1', { method: 'POST', body: settings });
+  await page.getByText('Standbys: 1. The slowest, copy, has never been level with its source.').waitFor();
+  await report({ lag_millis: 3 * 3_600_000 });
+  await page.getByText('Standbys: 1. The slowest, copy, has a lag of 3 hours.').waitFor();
+  await report({ problem: `${HOSTILE[0]} ${'x'.repeat(200)}` });
+  await page.getByText('The mirror has stopped for 1 bucket or domain. What to do').waitFor();
+  assert.match(await page.textContent('.standbys li'), /^copy: <img .*x{200}$/);
+  const guide = await page.getByRole('link', { name: 'What to do' }).getAttribute('href');
+  assert.match(await send(`/page/docs/${guide.split('?')[1]}.md`), /^## If a bucket stops$/m);
+  await fits(page);
+  await isAccessible(page, 'a stopped mirror');
+
+  await send('/mon/data/copy', { method: 'DELETE' });
+  await page.locator('.standbys').waitFor({ state: 'detached' });
+});
+
 test('each state says what is wrong, since when, where, what works, and what to do', async (t) => {
   const page = await open(t);
   await state(page, 'ok');

@@ -1,6 +1,6 @@
 // The health summary: what is wrong, since when and where, what still works, and what to do.
 
-import { bytes, count, counted, hostOf, nodeName, span, time } from './format.js';
+import { bytes, count, counted, hostOf, nodeName, span, time, visible } from './format.js';
 import { html } from './preact.js';
 
 const HEADLINES = {
@@ -48,6 +48,16 @@ const Rebuild = ({ rebuild }) => rebuild?.replicas_left > 0 && html`
 const Indexing = ({ index }) => index?.pending > 0 && html`
   <p><b>Indexing:</b> ${count(index.indexed)} of ${counted(index.indexed + index.pending, 'sealed replica')} done.</p>`;
 
+const Standbys = ({ standby: { domains, slowest, lag_seconds: lag, stopped, problems } }) => html`
+  <div class="standbys">
+    ${domains > 0 && html`<p><b>Standbys:</b> ${count(domains)}. The slowest${slowest && `, ${visible(slowest)},`} ${lag === undefined
+      ? 'has never been level with its source' : `has a lag of ${span(lag)}`}.</p>`}
+    ${stopped > 0 && html`
+      <p class="lost"><b>The mirror has stopped</b> for ${counted(stopped, 'bucket or domain', 'buckets or domains')}.${' '}
+        <a href="/page/guide.html?operations/second-site" target="_blank">What to do</a></p>
+      <ul>${problems.map(({ domain, reason }) => html`<li key=${domain}><b>${visible(domain)}</b>: ${reason}</li>`)}</ul>`}
+  </div>`;
+
 export function Health({ health }) {
   const nodes = nodesOf(health);
   const offline = [...health.unavailable_domains ?? [], ...health.unavailable_tables ?? []];
@@ -66,6 +76,7 @@ export function Health({ health }) {
       <${Rebuild} rebuild=${health.rebuild} />
       <${Indexing} index=${health.index} />
       ${health.backup && html`<p><b>Last good backup:</b> ${ago(health.backup.time)}.</p>`}
+      ${health.standby && html`<${Standbys} standby=${health.standby} />`}
       ${state !== 'ok' && html`
         <dl>
           ${health.since && html`<dt>Since</dt><dd>${ago(health.since)}</dd>`}
