@@ -359,7 +359,7 @@ paths:
           $ref: '#/components/responses/Error'
     post:
       summary: Records the lag of standbys, and why their mirror has stopped
-      description: The body is an array of `path`, `lag_millis` and `problem`. The token needs `admin` for each path.
+      description: The body is an array of `path`, `lag_millis` and `problem`. A path for which the token lacks `admin` is ignored.
       requestBody:
         required: true
         content:

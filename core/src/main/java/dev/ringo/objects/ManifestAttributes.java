@@ -41,6 +41,12 @@ public record ManifestAttributes(Attributes attributes) {
     return HexFormat.of().formatHex(Digests.md5().digest(digests)) + "-" + partEtags.size();
   }
 
+  /** Whether it has the size and the CRC-32, without which the object cannot be read. */
+  public boolean isComplete() {
+    return attributes.size().isPresent()
+        && attributes.get(CRC).filter(it -> it.matches("\\p{XDigit}{8}")).isPresent();
+  }
+
   /** Returns the CRC-32 of the whole object. */
   public int crc() {
     return HexFormat.fromHexDigits(attributes.get(CRC).orElseThrow());

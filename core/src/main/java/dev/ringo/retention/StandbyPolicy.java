@@ -20,7 +20,7 @@ public final class StandbyPolicy {
         : Decision.STANDBY;
   }
 
-  /** A standby expires and codes its own chunks. */
+  /** A standby has chunks of its own. */
   private static boolean isLocal(PolicyChange change) {
     return change instanceof PolicyChange.Expire
         || change instanceof PolicyChange.SetCoding
@@ -37,8 +37,7 @@ public final class StandbyPolicy {
       RetentionPolicy standby, int replicas, RetentionPolicy source) {
     RetentionPolicy.Locks locks = source.locks();
     List<PolicyChange> changes = new ArrayList<>();
-    changes.add(new PolicyChange.KeepTime(source.limits().seconds()));
-    changes.add(new PolicyChange.KeepSize(source.limits().bytes()));
+
     source.bucket().flags().forEach(flag -> changes.add(new PolicyChange.SetFlag(flag)));
     source
         .bucket()
@@ -54,6 +53,12 @@ public final class StandbyPolicy {
     if (source.complianceEnd().isAfter(standby.complianceEnd())) {
       changes.add(new PolicyChange.ComplianceLock(source.complianceEnd()));
     }
+    // Limits exclude object lock, and after a promotion they must not lack the other locks.
+    changes.addAll(
+        source.limits().equals(RetentionPolicy.Limits.NONE) ? 0 : changes.size(),
+        List.of(
+            new PolicyChange.KeepTime(source.limits().seconds()),
+            new PolicyChange.KeepSize(source.limits().bytes())));
     changes.removeIf(change -> change.applyTo(standby).equals(standby));
     return changes;
   }

@@ -150,6 +150,9 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       transport.tell(ask.replyTo(), nodes(ask));
     } else if (request instanceof EnforceFence fence) {
       enforce(fence);
+    } else if (request instanceof SealChunk ask) {
+      seal();
+      ask.replyTo().tell(new SealChunk.Sealed(ask.request(), sealing.chunks() > info.number() + 1));
     } else {
       return false;
     }

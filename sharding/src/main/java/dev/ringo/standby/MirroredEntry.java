@@ -12,7 +12,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.objects.Attributes;
-import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ManifestAttributes;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.ObjectVersion;
@@ -76,21 +76,36 @@ public record MirroredEntry(
     return entries;
   }
 
-  /** Whether reads can use the attributes. Others would make the whole key unreadable. */
+  /** Whether reads can use the attributes. Others could hide a version, or break listings. */
   boolean isWellFormed() {
     try {
       ObjectVersion version = new ObjectVersion(describe());
       ObjectLock.of(version);
-      return version.size() >= 0
-          && version.lastModified() != null
-          && (version.entry().kind() != EntryKind.MANIFEST
-              || Upload.idOf(version.entry()).isPresent());
+      Attributes attributes = version.attributes();
+      boolean isComplete =
+          switch (attributes.kind()) {
+            case REMOVAL, UPDATE -> attributes.target().isPresent();
+            case MANIFEST ->
+                Upload.idOf(version.entry()).isPresent()
+                    && new ManifestAttributes(attributes).isComplete();
+            case VALUE, MARKER, DELETION, PART, UPLOAD, ABORT -> true;
+          };
+      return isComplete
+          && version.size() >= 0
+          && isPrintable(version.lastModified())
+          && version.etag().matches("\\p{Print}*");
     } catch (IllegalArgumentException
         | DateTimeException
         | NoSuchElementException
         | ArithmeticException e) {
       return false;
     }
+  }
+
+  /** Whether S3 clients can parse a time. */
+  static boolean isPrintable(Instant time) {
+    return !time.isBefore(Instant.parse("0001-01-01T00:00:00Z"))
+        && time.isBefore(Instant.parse("9999-12-31T00:00:00Z"));
   }
 
   ObjectEntry describe() {

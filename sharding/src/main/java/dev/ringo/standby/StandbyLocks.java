@@ -13,7 +13,6 @@ import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.ComplianceRule;
-import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectVersion;
@@ -29,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Applies the {@link ComplianceRule} to what a mirror sends, by the standby's own versions and
@@ -69,13 +70,17 @@ record StandbyLocks(
     return new ComplianceRule(policy.complianceEnd());
   }
 
+  boolean mayProtectAnything() {
+    return policy.hasObjectLock()
+        || policy.complianceEnd().isAfter(clock.reached().orElse(Instant.EPOCH));
+  }
+
   /**
    * Judges entries by the state before all of them, since no entry can weaken a compliance lock for
-   * the next. Omits those that repeat a version or a part, which could replace its content.
+   * the next. Omits those that have the id of a version or a part, which could replace its content.
    */
   CompletionStage<Admitted> admit(List<MirroredEntry> entries) {
-    boolean isLocked = policy.complianceEnd().isAfter(clock.reached().orElse(Instant.EPOCH));
-    if (domain.noindex() || !(isLocked || policy.hasObjectLock())) {
+    if (domain.noindex() || !mayProtectAnything()) {
       return completedFuture(new Admitted(entries, Optional.empty()));
     }
     return Source.from(entries)
@@ -106,20 +111,23 @@ record StandbyLocks(
   private CompletionStage<Boolean> isRepeated(MirroredEntry mirrored) {
     ObjectEntry entry = mirrored.describe();
     boolean isPlainValue = !policy.marksBucket() && mirrored.metadata().attributes().isEmpty();
-    if (isPlainValue || DeadEntries.isTombstone(entry.attributes())) {
+    if (isPlainValue) {
       return completedFuture(false);
     }
-    long origin = entry.origin().value();
+    long[] ids = LongStream.of(entry.id().value(), entry.origin().value()).sorted().toArray();
+
     AtomicBoolean isKnown = new AtomicBoolean();
     Consumer<EntrySummary> check =
         it -> {
-          if (it.subject() == origin && (it.hasContent() || it.role() == EntrySummary.Role.PART)) {
+          if (LongStream.of(ids).anyMatch(id -> id == it.id() || id == it.subject())
+              && (it.hasContent() || it.role() == EntrySummary.Role.PART)) {
             isKnown.set(true);
           }
         };
-    return log.forEachSummary(
-            domain.domain(), mirrored.key(), new EntryFilter.Related(new long[] {origin}), check)
-        .thenApply(done -> isKnown.get());
+    return log.forEachSummary(domain.domain(), mirrored.key(), new EntryFilter.Related(ids), check)
+        .thenCombine(
+            log.forEachSummary(domain.domain(), mirrored.key(), new EntryFilter.Ids(ids), check),
+            (one, other) -> isKnown.get());
   }
 
   private CompletionStage<Instant> forbiddenUntil(MirroredEntry mirrored) {
@@ -146,7 +154,8 @@ record StandbyLocks(
    */
   CompletionStage<Void> check(List<Erasure> erasures) {
     Map<String, List<Erasure>> byHash =
-        erasures.stream().collect(Collectors.groupingBy(Erasure::keyHash));
+        erasures.stream()
+            .collect(Collectors.groupingBy(it -> it.keyHash().toLowerCase(Locale.ROOT)));
     Function<byte[], List<Erasure>> ofKey =
         key -> byHash.getOrDefault(Erasure.hash(domain.creation(), key), List.of());
     Source<byte[], NotUsed> keys =

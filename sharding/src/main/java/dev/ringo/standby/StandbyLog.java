@@ -2,10 +2,12 @@ package dev.ringo.standby;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.entity.ConditionalPutBatch;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.entity.SealChunk;
 import dev.ringo.format.ByteArrays;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
@@ -57,7 +59,7 @@ public record StandbyLog(
       Set.of(PutStatus.STORED, PutStatus.CONFLICT, PutStatus.SEALED, PutStatus.FULL);
 
   private static final Failure NO_OWNER =
-      new Failure(Failure.Reason.TIMEOUT, "no owner of the standby accepted the entries in time");
+      new Failure(Failure.Reason.TIMEOUT, "no owner of the standby answered in time");
   private static final Failure MOVED =
       new Failure(
           Failure.Reason.KEY_EXISTS,
@@ -82,6 +84,65 @@ public record StandbyLog(
     return Standbys.find(catalog, pair)
         .thenCompose(it -> endOf(it.domain()))
         .thenApply(End::position);
+  }
+
+  /**
+   * Seals the open chunk if all its entries are from before a chunk of the source. So they can
+   * expire, and do not outlive a deletion that expired at the source before the mirror read it.
+   */
+  CompletionStage<Done> sealIfBefore(DomainName domain, long chunkOfSource) {
+    if (chunkOfSource == 0) {
+      return completedFuture(Done.done());
+    }
+    return endOf(domain)
+        .thenCompose(
+            end ->
+                end.position().chunk() >= chunkOfSource
+                    ? completedFuture(Done.done())
+                    : lastPosition(
+                            domain,
+                            new ScanCursor(end.cursor().chunk(), 1),
+                            end.cursor(),
+                            Optional.empty())
+                        .thenCompose(
+                            last ->
+                                last.isPresent()
+                                    ? seal(ChunkId.of(end.cursor().chunk(), domain))
+                                    : completedFuture(Done.done())));
+  }
+
+  private CompletionStage<Done> seal(ChunkId chunk) {
+    return requests
+        .<SealChunk.Sealed>ask(
+            System.nanoTime() + Standbys.TIMEOUT.toNanos(),
+            (request, messenger) ->
+                messenger.toOwner(new SealChunk(request, chunk, messenger.replyTo())),
+            SealChunk.Sealed::hasSuccessor)
+        .thenApply(
+            reply -> reply.map(any -> Done.done()).orElseThrow(() -> new ReadException(NO_OWNER)));
+  }
+
+  /**
+   * Returns the first chunk that is open, or has an entry from a chunk of the source or a later
+   * one.
+   */
+  CompletionStage<Long> firstChunkFrom(DomainName domain, long chunkOfSource) {
+    return page(domain, Scans.END)
+        .thenCompose(
+            end ->
+                bisect(domain, chunkOfSource, catalog.policy(domain).first(), end.next().chunk()));
+  }
+
+  private CompletionStage<Long> bisect(DomainName domain, long chunkOfSource, long low, long high) {
+    long middle = (low + high) / 2;
+    return low >= high
+        ? completedFuture(high)
+        : positionBefore(domain, new ScanCursor(middle, 1), new ScanCursor(middle + 1, 1))
+            .thenCompose(
+                last ->
+                    last.chunk() < chunkOfSource
+                        ? bisect(domain, chunkOfSource, middle + 1, high)
+                        : bisect(domain, chunkOfSource, low, middle));
   }
 
   private CompletionStage<End> endOf(DomainName domain) {
@@ -181,7 +242,7 @@ public record StandbyLog(
       throw new ReadException(
           new Failure(
               Failure.Reason.INVALID,
-              "an entry has unknown attributes: upgrade the standby first"));
+              "an entry has unknown or invalid attributes: upgrade the standby first"));
     }
     ErasuresImage erasures = log.image().erasures();
     return locksOf(standby)

@@ -26,9 +26,11 @@ import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.StandbyPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -55,6 +57,11 @@ public record Standbys(
           Failure.Reason.LOCKED,
           "the standby belongs to another source, or its source was deleted and created again. It may have the only copy of its data: promote or delete it");
 
+  private static final Failure INVALID_SETTINGS =
+      new Failure(
+          Failure.Reason.INVALID,
+          "the source has settings that no request can have made: it may be compromised");
+
   /** A domain by its visible name, and the creation id of the source. */
   public record Pair(DomainName name, long creation) {}
 
@@ -75,32 +82,61 @@ public record Standbys(
   }
 
   /**
-   * Creates a standby unless it exists, and gives it the settings of its source.
+   * Creates a standby unless it exists, gives it the settings of its source, and expires what has
+   * expired there.
    *
    * @param isLevel whether it has all entries and erasures from before these settings. Only then
-   *     does it take a compliance lock, which would forbid the earlier removals
+   *     does it expire chunks, and take a compliance lock, which would forbid the earlier removals
    */
   public CompletionStage<Done> configure(
       Pair pair, boolean keycache, boolean noindex, RetentionPolicy source, boolean isLevel) {
+    Instant created = source.bucket().created();
+    if (!MirroredEntry.isPrintable(created)) {
+      return CompletableFuture.failedStage(new ReadException(INVALID_SETTINGS));
+    }
     CreateOptions options =
         new CreateOptions(OptionalInt.empty(), keycache, noindex, List.of(SetStandby.ON), TIMEOUT);
-    CompletionStage<?> created =
+    CompletionStage<?> exists =
         catalog.find(catalog.current(pair.name())).isPresent()
             ? completedFuture(null)
             : changes
                 .create(pair.name(), options, pair.creation())
                 .thenApply(FailedResult::orThrow);
-    return created
+    long oldest = source.live(0, Long.MAX_VALUE).findFirst().orElse(0);
+    return exists
         .thenCompose(any -> find(catalog, pair))
         .thenCompose(
             it ->
-                Source.from(
-                        StandbyPolicy.changes(
-                            catalog.policy(it.domain()), catalog.replicaCount(it), source))
-                    .filter(change -> isLevel || !(change instanceof PolicyChange.ComplianceLock))
-                    // One by one, as a record does not hold all of them.
-                    .mapAsync(1, change -> apply(it.domain(), List.of(SetStandby.ON, change)))
-                    .run(system));
+                (isLevel ? expire(it, oldest) : entries.sealIfBefore(it.domain(), oldest))
+                    .thenCompose(done -> follow(it, source, isLevel)));
+  }
+
+  /** Expires the sealed chunks that have only entries from before a chunk of the source. */
+  private CompletionStage<Done> expire(ChunkInfo standby, long oldestOfSource) {
+    RetentionPolicy policy = catalog.policy(standby.domain());
+    if (oldestOfSource == 0 || entries.locksOf(standby).mayProtectAnything()) {
+      return completedFuture(Done.done());
+    }
+    return entries
+        .firstChunkFrom(standby.domain(), oldestOfSource)
+        .thenCompose(
+            first ->
+                first > policy.first()
+                    ? apply(standby.domain(), List.of(SetStandby.ON, PolicyChange.first(first)))
+                    : completedFuture(Done.done()));
+  }
+
+  private CompletionStage<Done> follow(ChunkInfo standby, RetentionPolicy source, boolean isLevel) {
+    if (standby.noindex() && source.marksBucket()) {
+      throw new ReadException(INVALID_SETTINGS);
+    }
+    return Source.from(
+            StandbyPolicy.changes(
+                catalog.policy(standby.domain()), catalog.replicaCount(standby), source))
+        .takeWhile(change -> isLevel || !(change instanceof PolicyChange.ComplianceLock))
+        // One by one, as a record does not hold all of them.
+        .mapAsync(1, change -> apply(standby.domain(), List.of(SetStandby.ON, change)))
+        .run(system);
   }
 
   private CompletionStage<Done> apply(DomainName internalName, List<PolicyChange> some) {

@@ -19,6 +19,7 @@ import dev.ringo.entity.GetChunkInfo;
 import dev.ringo.entity.GetReplicaNodes;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.entity.SealChunk;
 import dev.ringo.entity.TableStatus;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
@@ -245,6 +246,8 @@ final class DataSerializerTest {
         new CreateChunk(5, partition, ref()),
         new EnforceFence(5, chunk, ref()),
         new EnforceFence.Enforced(5, 2),
+        new SealChunk(5, chunk, ref()),
+        new SealChunk.Sealed(5, true),
         new GetChunkInfo(5, chunk, ref()),
         new GetChunkInfo.Found(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),
         new PutBatch(5, chunk, true, Origin.WRITER, new byte[] {1, 2}, ref()),

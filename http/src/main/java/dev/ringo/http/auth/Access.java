@@ -246,7 +246,8 @@ public record Access(Tokens tokens) {
       Call call, RequiredPermission required, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
     // Nor are the entries of a mirror, whose URIs may have keys.
-    boolean isMirrored = call.route() == Route.MIRROR && call.parameters().flag("after");
+    boolean isMirrored =
+        call.route() == Route.MIRROR && call.partsAfter(Call.MIRROR + "/")[1].equals("entries");
     if (required.permission().filter(Permission.ADMIN::equals).isPresent()
         && !call.isGet()
         && !isMirrored) {

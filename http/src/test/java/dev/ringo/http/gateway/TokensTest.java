@@ -257,11 +257,18 @@ final class TokensTest {
 
     String own = "{\"path\":\"copy\",\"lag_millis\":900000,\"problem\":\"diverged\"}";
     for (String other : List.of("original", "foreign", "c%6Fpy2")) {
-      String reports = "[%s,{\"path\":\"%s\",\"problem\":\"x\"}]".formatted(own, other);
-      assertThat(send(mirror, "POST", "/mon/mirror", reports).status()).as(other).isEqualTo(403);
+      String reports = "[{\"path\":\"%s\",\"problem\":\"x\"}]".formatted(other);
+      assertThat(send(mirror, "POST", "/mon/mirror", reports).status()).as(other).isEqualTo(200);
     }
     assertThat(asAdmin("GET", "/mon/ring/health").text()).contains("\"stopped\":0");
-    assertThat(send(mirror, "POST", "/mon/mirror", "[" + own + "]").status()).isEqualTo(200);
+    assertThat(
+            send(
+                    mirror,
+                    "POST",
+                    "/mon/mirror",
+                    "[{\"path\":\"\"},{\"path\":\"foreign\"}," + own + "]")
+                .status())
+        .isEqualTo(200);
     node.eventually(
         () ->
             assertThat(send(mirror, "GET", "/mon/ring/health", "").text())

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * is. Passes run one at a time, on any thread.
  *
  * <pre>
- *   read settings and erasures ──> apply settings ──> copy entries ──> erase ──> lock ──> level
+ *   read settings and erasures ──> apply settings ──> copy entries ──> erase ──> expire ──> lock
  * </pre>
  *
  * <p>Erasures follow the entries that removed their versions, and a compliance lock follows all
@@ -71,7 +71,7 @@ final class DomainMirror {
    * @param copy the standby's line, which shows if it was deleted or promoted, or has lost entries
    * @param listedNanos a time before both sites listed the domain
    */
-  void follow(Listed now, Optional<Listed> copy, long listedNanos, Executor threads) {
+  void follow(Listed now, Optional<Listed> copy, long listedNanos, ExecutorService threads) {
     if (isBusy || System.nanoTime() - notBeforeNanos < 0) {
       return;
     } else if (!now.creation().equals(domain.creation())
@@ -93,7 +93,9 @@ final class DomainMirror {
           try {
             attempt(listedNanos);
           } catch (CommandFailure e) {
-            stop(e.getMessage());
+            if (!threads.isShutdown()) {
+              stop(e.getMessage());
+            }
           } catch (RuntimeException e) {
             stop(e.toString());
           } finally {

@@ -68,8 +68,13 @@ final class Mirror implements AutoCloseable {
           .computeIfAbsent(domain.path(), any -> new DomainMirror(source, standby, domain, notices))
           .follow(domain, Optional.ofNullable(copies.get(domain.path())), start, threads);
     }
-    // The standby keeps them, and their lag grows.
-    gone.stream().map(mirrors::remove).forEach(it -> it.onProblem(GONE));
+    for (String path : gone) {
+      if (copies.containsKey(path) && copies.get(path).standby()) {
+        mirrors.get(path).onProblem(GONE);
+      } else {
+        mirrors.remove(path);
+      }
+    }
     Duration extra = PER_DOMAIN.multipliedBy(mirrors.size());
     if (start - nextReportNanos >= 0) {
       report();

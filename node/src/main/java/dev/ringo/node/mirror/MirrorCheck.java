@@ -36,7 +36,8 @@ final class MirrorCheck {
   private static final int MAX_NAMED = 20;
 
   /** A position at which the sides differed. A side that lacked the version never gets it. */
-  private record Suspect(Optional<Hashed> inSource, Optional<Hashed> inStandby) {}
+  private record Suspect(
+      ScanCursor position, Optional<Hashed> inSource, Optional<Hashed> inStandby) {}
 
   private final Site source;
   private final Site standby;
@@ -62,8 +63,7 @@ final class MirrorCheck {
       } else if (persists(() -> isBehind(end))) {
         report("the standby lacks the newest entries: see its lag in 'ringo status'");
       } else {
-        long versions =
-            compare(retries.retry(() -> standby.position(domain)), copy.get().expired() > 0);
+        long versions = compare(retries.retry(() -> standby.position(domain)));
         if (persists(this::lacksSettings)) {
           report("the settings");
         }
@@ -71,7 +71,7 @@ final class MirrorCheck {
           report("the standby lacks erasures");
         }
         if (differences == 0) {
-          out.printf("%s: equal, %d versions%n", Site.nameOf(domain), versions);
+          out.printf("%s: equal (versions: %d)%n", Site.nameOf(domain), versions);
         }
       }
       return differences == 0;
@@ -126,23 +126,18 @@ final class MirrorCheck {
   }
 
   /** Merges the lists of both sides, and returns the number of versions. */
-  private long compare(ScanCursor end, boolean hasStandbyExpired) {
+  private long compare(ScanCursor end) {
     Versions ofSource = new Versions(source, it -> Optional.of(it.next()), end);
     Versions ofStandby = new Versions(standby, Hashed::source, end);
-    // Each side expires whole chunks of its own.
-    ScanCursor start =
-        Collections.max(
-            List.of(
-                new ScanCursor(domain.expired(), 1),
-                hasStandbyExpired ? ofStandby.position() : ScanCursor.START));
+    // The standby expires whole chunks of its own, so it keeps some entries longer.
     long versions = 0;
     while (differences < MAX_NAMED) {
       ScanCursor next = Collections.min(List.of(ofSource.position(), ofStandby.position()));
       if (next.equals(Versions.END)) {
         break;
       }
-      Suspect pair = new Suspect(ofSource.takeAt(next), ofStandby.takeAt(next));
-      if (next.compareTo(start) >= 0) {
+      Suspect pair = new Suspect(next, ofSource.takeAt(next), ofStandby.takeAt(next));
+      if (next.chunk() >= domain.expired()) {
         versions++;
         if (!isEqual(pair) && suspects.add(pair) && suspects.size() == MAX_SUSPECTS) {
           recheck();
@@ -161,8 +156,13 @@ final class MirrorCheck {
     persists(
         () -> {
           suspects.replaceAll(
-              it -> new Suspect(reread(source, it.inSource()), reread(standby, it.inStandby())));
-          suspects.removeIf(MirrorCheck::isEqual);
+              it ->
+                  new Suspect(
+                      it.position(),
+                      reread(source, it.inSource()),
+                      reread(standby, it.inStandby())));
+          long oldest = policyIn(source.settings(domain)).first();
+          suspects.removeIf(it -> isEqual(it) || it.position().chunk() < oldest);
           return !suspects.isEmpty();
         });
     for (Suspect it : suspects.subList(0, Math.min(suspects.size(), MAX_NAMED))) {

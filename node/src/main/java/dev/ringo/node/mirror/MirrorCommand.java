@@ -107,9 +107,15 @@ public final class MirrorCommand implements Callable<Integer> {
     try {
       return new Retries().retry(() -> standby.orNextGateway(standby::list));
     } catch (CommandFailure e) {
-      throw e.withSubject("the standby")
-          .withHint(
-              " (its options are --to, --to-ca and --to-token-file, or " + TOKEN_VARIABLE + ")");
+      // The messages of a gateway's client name the options of the source.
+      String message =
+          e.getMessage()
+              .replaceAll("--url( or RINGO_URL)?", "--to")
+              .replaceAll("--(ca|token-file)", "--to-$1")
+              .replaceAll("RINGO_(CA|TOKEN)", "RINGO_TO_$1");
+      throw e.exitCode() == ExitCode.USAGE
+          ? CommandFailure.usage(message)
+          : CommandFailure.failed("the standby: " + message);
     }
   }
 

@@ -254,9 +254,21 @@ public final class RootRecorder implements RequestingJob<RootRecorder.Task> {
     while (from > 0 && await(roots.find(created, from - 1, TIMEOUT)).isPresent()) {
       from--;
     }
-    for (long chunk = from; chunk < to; chunk++) {
-      await(roots.remove(created, chunk, TIMEOUT));
+    if (from < to && !belongToOther(created, removed.domain())) {
+      for (long chunk = from; chunk < to; chunk++) {
+        await(roots.remove(created, chunk, TIMEOUT));
+      }
     }
+  }
+
+  /** Whoever creates a standby chooses its creation id, which may be that of another domain. */
+  private boolean belongToOther(String created, DomainName domain) {
+    return catalog.page(Optional.empty(), Integer.MAX_VALUE).stream()
+        .anyMatch(
+            it ->
+                !it.domain().equals(domain)
+                    && Proofs.formatCreation(it.creation()).equals(created)
+                    && catalog.policy(it.domain()).bucket().standby().isEmpty());
   }
 
   private static <T> T await(CompletionStage<T> result) {

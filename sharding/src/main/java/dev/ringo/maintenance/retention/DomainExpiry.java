@@ -227,7 +227,8 @@ final class DomainExpiry {
     firstEntrySeconds.remove(replica.info().id());
     if (view.isInMinority() || catalog.isRecoveryUnconfirmed()) {
       effects.examineAfter(RECHECK_INTERVAL);
-    } else if (hasPassed(policy.lockEnd(), TrustedTime::reached)) {
+    } else if (!policy.isStandby() && hasPassed(policy.lockEnd(), TrustedTime::reached)) {
+      // A standby's chunks expire with those of its source.
       expire(replica, policy);
     }
     return false;
@@ -252,9 +253,11 @@ final class DomainExpiry {
       effects.examineAt(Instant.EPOCH);
       return false;
     }
+    // A mirror may bring old entries, which would close each chunk at once.
     long first =
         firstEntrySeconds.computeIfAbsent(
-            chunk, key -> Math.min(firstSecond(replica).orElse(now), now));
+            chunk,
+            key -> policy.isStandby() ? now : Math.min(firstSecond(replica).orElse(now), now));
     return isOlder(first, maxAge);
   }
 

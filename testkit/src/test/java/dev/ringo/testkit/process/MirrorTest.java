@@ -34,6 +34,7 @@ import dev.ringo.replication.PutStatus;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.ObjectLog;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.standby.MirroredEntry;
@@ -53,6 +54,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -313,7 +315,7 @@ final class MirrorTest {
         "/k?legal-hold",
         "/parts",
         "/locked?retention");
-    assertThat(run(0, mirrorArguments("--check"))).contains("equal, 4 versions");
+    assertThat(run(0, mirrorArguments("--check"))).contains("equal (versions: 4)");
     assertThat(
             List.of(
                 s3(standby, "PUT", "/k", "x"),
@@ -421,6 +423,7 @@ final class MirrorTest {
         "removal",
         "weaker lock",
         "erasure of the key",
+        "erasure in upper case",
         "erasure of a part",
         "erasure of a lock"
       })
@@ -450,6 +453,13 @@ final class MirrorTest {
                   .asUpdateOf(version),
               "");
       case "erasure of the key" -> forgeErasure(Optional.empty());
+      case "erasure in upper case" -> {
+        String id = Erasure.hash(pair().creation(), KEY).toUpperCase(Locale.ROOT);
+        List<Erasure> forged = List.of(new Erasure(domain, id, Instant.now().getEpochSecond(), 1));
+        assertThatThrownBy(() -> await(standbys().erase(pair(), forged)))
+            .hasMessageContaining("locked for compliance");
+        forgeErasure(Optional.empty());
+      }
       case "erasure of a part" -> forgeErasure(idOf.apply(EntryKind.PART));
       default -> forgeErasure(idOf.apply(EntryKind.UPDATE));
     }
@@ -474,6 +484,86 @@ final class MirrorTest {
     assertThat(run(1, mirrorArguments("--check")))
         .contains("k, entry", "only at the standby", "only at the source")
         .doesNotContain("later");
+  }
+
+  @Test
+  void anEntryWithTheIdOfALockedVersionIsOmittedAndAMalformedOneRefused() {
+    createWithLock();
+    putLocked("k", "COMPLIANCE");
+    catchUp();
+    ScanCursor position = await(standbys().entries().position(pair()));
+    ScanCursor next = new ScanCursor(position.chunk(), position.index() + 1, position.tag());
+    EntryId locked = currentVersion().entry().id();
+    Function<Attributes, ScanCursor> append =
+        it ->
+            await(
+                standbys()
+                    .entries()
+                    .append(
+                        pair(),
+                        position,
+                        List.of(
+                            new MirroredEntry(
+                                next, locked, KEY, it.applyTo(Metadata.NONE), Content.of(KEY)))));
+    Attributes value = Attributes.of(EntryKind.VALUE);
+
+    assertThat(append.apply(value.restoredFrom(EntryId.at(1)))).isEqualTo(position);
+    assertThat(
+            List.of(
+                Attributes.of(EntryKind.REMOVAL),
+                Attributes.of(EntryKind.MANIFEST).with("upload", "12"),
+                value.withEtag("\1"),
+                value.withModified(Instant.MAX)))
+        .allSatisfy(
+            it ->
+                assertThatThrownBy(() -> append.apply(it))
+                    .hasMessageContaining("invalid attributes"));
+  }
+
+  private void changeSource(PolicyChange... changes) {
+    FailedResult.orThrow(await(source.client(0).changePolicy(domain, List.of(changes), TIMEOUT)));
+  }
+
+  private RetentionPolicy policyOf(RingoCluster cluster) {
+    return Services.of(cluster.system(0)).member().catalog().policy(domain);
+  }
+
+  @Test
+  void anObjectExpiresWithItsSourceAlsoIfItsDeletionWasNeverMirrored() {
+    write("PUT", "", "");
+    put("deleted", "x");
+    catchUp();
+    write("DELETE", "/deleted", "");
+    changeSource(PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    Awaitility.await().atMost(TIMEOUT).until(() -> policyOf(source).first() > 0);
+    changeSource(PolicyChange.retentionTime(Duration.ZERO));
+    put("new", "y");
+
+    catchUp();
+
+    assertEqualReplies("?versions", "/new");
+  }
+
+  @Test
+  void aStandbyKeepsWhatItsSourceKeepsAndCopiesItOnce() {
+    write("PUT", "", "");
+    changeSource(PolicyChange.hold(KEY, true), PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    put("k", "held");
+
+    catchUp();
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(() -> await(standbys().reads().endOf(domain)).chunk() > 0);
+    put("later", "x");
+    catchUp();
+    assertThat(logOf(standby)).isEqualTo(logOf(source));
+
+    changeSource(PolicyChange.hold(KEY, false));
+    Awaitility.await().atMost(TIMEOUT).until(() -> logOf(source).isEmpty());
+
+    assertThat(logOf(standby)).hasSize(2);
+    catchUp();
+    assertThat(logOf(standby)).isEmpty();
   }
 
   @Test

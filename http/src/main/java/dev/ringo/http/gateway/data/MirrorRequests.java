@@ -301,15 +301,21 @@ public final class MirrorRequests {
                 .keepAlive(context.heartbeatInterval(), () -> Replies.line(Map.of()))));
   }
 
+  private static Optional<DomainName> nameIn(Report report) {
+    try {
+      return Optional.of(DomainName.of(PercentEncoding.decodeText(report.path())));
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** Ignores the domains that the caller cannot mirror, so that they do not stop the others. */
   private CompletionStage<HttpResponse> report(Caller caller, Report[] reports) {
     Map<DomainName, Report> byName = new HashMap<>();
     for (Report report : reports) {
-      DomainName name = DomainName.of(PercentEncoding.decodeText(report.path()));
-      if (!caller.may(Permission.ADMIN, Optional.of(name))) {
-        return completedFuture(
-            ErrorCode.FORBIDDEN.reply("A mirror needs the permission admin for '" + name + "'."));
-      }
-      byName.put(name, report);
+      nameIn(report)
+          .filter(name -> caller.may(Permission.ADMIN, Optional.of(name)))
+          .ifPresent(name -> byName.put(name, report));
     }
     return Source.from(byName.entrySet())
         .mapAsync(
