@@ -51,7 +51,7 @@ public final class Refusals {
       case NOT_STANDBY ->
           new Failure(
               Reason.LOCKED,
-              "the target is not a standby, because it was promoted or created there. It is never overwritten: to mirror again, delete it");
+              "the target is not a standby, because it was promoted or created there. It is never overwritten: stop its mirror, or if you need nothing in it, delete it");
       case OLD_FORMAT ->
           new Failure(Reason.INVALID, "a standby needs release 0.3.0 on all nodes of its cluster");
       case CONFLICT -> new Failure(Reason.BUSY, "the policy is being changed by others: try again");

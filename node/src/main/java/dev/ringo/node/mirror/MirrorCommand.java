@@ -98,7 +98,8 @@ public final class MirrorCommand implements Callable<Integer> {
     if (isCheck) {
       return check(source, standby, selected, atStandby);
     }
-    try (Mirror mirror = new Mirror(source, standby, this::select, System.out)) {
+    Mirror mirror = new Mirror(source, standby, this::select, System.out);
+    try (mirror) {
       return isOnce ? catchUp(mirror) : follow(mirror);
     }
   }
