@@ -352,7 +352,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: NDJSON with `domain`, `path`, `creation`, `table`, `standby`, `next`, `revision` and `expired`, and an end marker
+          description: NDJSON with `domain`, `path`, `creation`, `table`, `standby`, `next` and `revision`, and an end marker
           content:
             application/x-ndjson: {}
         default:

@@ -168,11 +168,17 @@ public record RetentionPolicy(
     return limits.bytes() == 0 ? OptionalLong.empty() : OptionalLong.of(limits.bytes());
   }
 
-  /** Returns the size at which a chunk is full. */
+  /**
+   * Returns the size at which a chunk is full. A standby's chunks end with those of its source, and
+   * need room for the positions in their entries.
+   */
   public long chunkBytes(long defaultBytes) {
-    return Math.min(
-        defaultBytes,
-        Math.max(MIN_CHUNK_BYTES, retentionBytes().orElse(Long.MAX_VALUE) / CHUNKS_PER_RETENTION));
+    return isStandby()
+        ? 2 * defaultBytes
+        : Math.min(
+            defaultBytes,
+            Math.max(
+                MIN_CHUNK_BYTES, retentionBytes().orElse(Long.MAX_VALUE) / CHUNKS_PER_RETENTION));
   }
 
   /** Returns the time before which nothing may be removed; 1970 if the domain was never locked. */

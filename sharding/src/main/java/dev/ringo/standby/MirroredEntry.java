@@ -72,12 +72,14 @@ public record MirroredEntry(
     }
     if (entries.isEmpty() || entries.size() > MAX_PER_BATCH) {
       throw new IllegalArgumentException("a batch has 1 to " + MAX_PER_BATCH + " entries");
+    } else if (entries.stream().map(it -> it.position().chunk()).distinct().count() > 1) {
+      throw new IllegalArgumentException("a batch has entries of several chunks");
     }
     return entries;
   }
 
   /** Whether reads can use the attributes. Others could hide a version, or break listings. */
-  boolean isWellFormed() {
+  boolean isWellFormed(boolean noindex) {
     try {
       ObjectVersion version = new ObjectVersion(describe());
       ObjectLock.of(version);
@@ -90,7 +92,10 @@ public record MirroredEntry(
                     && new ManifestAttributes(attributes).isComplete();
             case VALUE, MARKER, DELETION, PART, UPLOAD, ABORT -> true;
           };
+      // Without an index, it is not known what an entry would remove.
+      boolean isPlain = attributes.isNative() && !attributes.isNullVersion();
       return isComplete
+          && (isPlain || !noindex)
           && version.size() >= 0
           && isPrintable(version.lastModified())
           && version.etag().matches("\\p{Print}*");

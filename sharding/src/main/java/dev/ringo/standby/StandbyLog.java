@@ -87,28 +87,19 @@ public record StandbyLog(
   }
 
   /**
-   * Seals the open chunk if all its entries are from before a chunk of the source. So they can
-   * expire, and do not outlive a deletion that expired at the source before the mirror read it.
+   * Seals the open chunk if it has entries from before a chunk of the source, and returns whether
+   * it did. As no chunk has entries of two of the source's, both sites can expire exactly the same.
    */
-  CompletionStage<Done> sealIfBefore(DomainName domain, long chunkOfSource) {
-    if (chunkOfSource == 0) {
-      return completedFuture(Done.done());
-    }
-    return endOf(domain)
-        .thenCompose(
-            end ->
-                end.position().chunk() >= chunkOfSource
-                    ? completedFuture(Done.done())
-                    : lastPosition(
-                            domain,
-                            new ScanCursor(end.cursor().chunk(), 1),
-                            end.cursor(),
-                            Optional.empty())
-                        .thenCompose(
-                            last ->
-                                last.isPresent()
-                                    ? seal(ChunkId.of(end.cursor().chunk(), domain))
-                                    : completedFuture(Done.done())));
+  private CompletionStage<Boolean> sealIfBefore(End end, long chunkOfSource) {
+    long open = end.cursor().chunk();
+    return end.position().chunk() >= chunkOfSource
+        ? completedFuture(false)
+        : lastPosition(end.domain(), new ScanCursor(open, 1), end.cursor(), Optional.empty())
+            .thenCompose(
+                any ->
+                    any.isPresent()
+                        ? seal(ChunkId.of(open, end.domain())).thenApply(done -> true)
+                        : completedFuture(false));
   }
 
   private CompletionStage<Done> seal(ChunkId chunk) {
@@ -122,12 +113,11 @@ public record StandbyLog(
             reply -> reply.map(any -> Done.done()).orElseThrow(() -> new ReadException(NO_OWNER)));
   }
 
-  /**
-   * Returns the first chunk that is open, or has an entry from a chunk of the source or a later
-   * one.
-   */
+  /** Returns the first chunk that may have an entry from a chunk of the source or a later one. */
   CompletionStage<Long> firstChunkFrom(DomainName domain, long chunkOfSource) {
-    return page(domain, Scans.END)
+    return endOf(domain)
+        .thenCompose(end -> sealIfBefore(end, chunkOfSource))
+        .thenCompose(any -> page(domain, Scans.END))
         .thenCompose(
             end ->
                 bisect(domain, chunkOfSource, catalog.policy(domain).first(), end.next().chunk()));
@@ -197,8 +187,9 @@ public record StandbyLog(
   }
 
   /**
-   * Appends inline values, or one blob, whose file it deletes. Omits the entries that are erased.
-   * Fails with {@link Failure.Reason#KEY_EXISTS} if the standby is not at the given position.
+   * Appends inline values of one chunk of the source, or one blob, whose file it deletes. Omits the
+   * entries that are erased. Fails with {@link Failure.Reason#KEY_EXISTS} if the standby is not at
+   * the given position.
    *
    * @return the new position
    */
@@ -238,12 +229,17 @@ public record StandbyLog(
   private CompletionStage<ScanCursor> attempt(Append append, ChunkInfo standby, End end) {
     if (!end.position().equals(append.after()) || !end.domain().equals(standby.domain())) {
       throw new ReadException(MOVED);
-    } else if (!append.entries().stream().allMatch(MirroredEntry::isWellFormed)) {
+    } else if (!append.entries().stream().allMatch(it -> it.isWellFormed(standby.noindex()))) {
       throw new ReadException(
           new Failure(
               Failure.Reason.INVALID,
               "an entry has unknown or invalid attributes: upgrade the standby first"));
     }
+    return sealIfBefore(end, append.entries().get(0).position().chunk())
+        .thenCompose(isSealed -> isSealed ? attempt(append) : admitAndSend(append, standby, end));
+  }
+
+  private CompletionStage<ScanCursor> admitAndSend(Append append, ChunkInfo standby, End end) {
     ErasuresImage erasures = log.image().erasures();
     return locksOf(standby)
         .admit(

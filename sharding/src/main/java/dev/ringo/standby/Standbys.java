@@ -107,11 +107,11 @@ public record Standbys(
         .thenCompose(any -> find(catalog, pair))
         .thenCompose(
             it ->
-                (isLevel ? expire(it, oldest) : entries.sealIfBefore(it.domain(), oldest))
+                (isLevel ? expire(it, oldest) : completedFuture(Done.done()))
                     .thenCompose(done -> follow(it, source, isLevel)));
   }
 
-  /** Expires the sealed chunks that have only entries from before a chunk of the source. */
+  /** Expires the chunks that have only entries from before a chunk of the source. */
   private CompletionStage<Done> expire(ChunkInfo standby, long oldestOfSource) {
     RetentionPolicy policy = catalog.policy(standby.domain());
     if (oldestOfSource == 0 || entries.locksOf(standby).mayProtectAnything()) {

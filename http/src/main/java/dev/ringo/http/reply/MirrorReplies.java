@@ -18,7 +18,6 @@ public final class MirrorReplies {
    * @param creation the creation id in hex
    * @param next the cursor after its last entry; may be unknown while it is written
    * @param revision changes with its settings and its erasures
-   * @param expired the number of its first chunk that has not expired
    */
   public record Listed(
       String domain,
@@ -27,10 +26,9 @@ public final class MirrorReplies {
       @JsonInclude(NON_DEFAULT) boolean table,
       @JsonInclude(NON_DEFAULT) boolean standby,
       Optional<String> next,
-      String revision,
-      long expired) {
+      String revision) {
     public Listed withNext(Optional<String> other) {
-      return new Listed(domain, path, creation, table, standby, other, revision, expired);
+      return new Listed(domain, path, creation, table, standby, other, revision);
     }
   }
 

@@ -55,7 +55,12 @@ final class EntryCopier {
       Optional<Entry> entry;
       do {
         entry = nextOf(entries);
+        long previous = cursor.chunk();
         cursor = Site.cursor(entries.cursor().orElse(""));
+        if (cursor.chunk() != previous) {
+          flush();
+        }
+
         if (entry.isPresent()) {
           add(entry.get());
         }

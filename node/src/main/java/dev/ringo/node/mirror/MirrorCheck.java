@@ -129,7 +129,8 @@ final class MirrorCheck {
   private long compare(ScanCursor end) {
     Versions ofSource = new Versions(source, it -> Optional.of(it.next()), end);
     Versions ofStandby = new Versions(standby, Hashed::source, end);
-    // The standby expires whole chunks of its own, so it keeps some entries longer.
+    RetentionPolicy policy = policyIn(retries.retry(() -> source.settings(domain)));
+
     long versions = 0;
     while (differences < MAX_NAMED) {
       ScanCursor next = Collections.min(List.of(ofSource.position(), ofStandby.position()));
@@ -137,7 +138,8 @@ final class MirrorCheck {
         break;
       }
       Suspect pair = new Suspect(next, ofSource.takeAt(next), ofStandby.takeAt(next));
-      if (next.chunk() >= domain.expired()) {
+      // A lock or a hold may make the standby keep entries longer.
+      if (!policy.isExpired(next.chunk())) {
         versions++;
         if (!isEqual(pair) && suspects.add(pair) && suspects.size() == MAX_SUSPECTS) {
           recheck();
@@ -161,8 +163,8 @@ final class MirrorCheck {
                       it.position(),
                       reread(source, it.inSource()),
                       reread(standby, it.inStandby())));
-          long oldest = policyIn(source.settings(domain)).first();
-          suspects.removeIf(it -> isEqual(it) || it.position().chunk() < oldest);
+          RetentionPolicy policy = policyIn(source.settings(domain));
+          suspects.removeIf(it -> isEqual(it) || policy.isExpired(it.position().chunk()));
           return !suspects.isEmpty();
         });
     for (Suspect it : suspects.subList(0, Math.min(suspects.size(), MAX_NAMED))) {

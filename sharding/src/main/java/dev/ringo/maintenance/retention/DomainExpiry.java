@@ -235,7 +235,7 @@ final class DomainExpiry {
   }
 
   private boolean isOpenTooLong(PublishedReplica replica, RetentionPolicy policy) {
-    if (policy.retentionTime().isEmpty()) {
+    if (policy.retentionTime().isEmpty() || policy.isStandby()) {
       return false;
     }
     ChunkId chunk = replica.info().id();
@@ -253,11 +253,10 @@ final class DomainExpiry {
       effects.examineAt(Instant.EPOCH);
       return false;
     }
-    // A mirror may bring old entries, which would close each chunk at once.
+
     long first =
         firstEntrySeconds.computeIfAbsent(
-            chunk,
-            key -> policy.isStandby() ? now : Math.min(firstSecond(replica).orElse(now), now));
+            chunk, key -> Math.min(firstSecond(replica).orElse(now), now));
     return isOlder(first, maxAge);
   }
 

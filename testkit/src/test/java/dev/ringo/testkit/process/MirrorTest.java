@@ -98,7 +98,7 @@ final class MirrorTest {
     source = RingoCluster.startOnDisk(1, "ringo.domain.chunk-size=512KiB");
     standby =
         RingoCluster.startOnDisk(
-            3, "ringo.domain.chunk-size=256KiB", "ringo.value.lifecycle-day=1s");
+            3, "ringo.domain.chunk-size=128KiB", "ringo.value.lifecycle-day=1s");
   }
 
   private static <T> T await(CompletionStage<T> stage) {
@@ -520,6 +520,18 @@ final class MirrorTest {
                     .hasMessageContaining("invalid attributes"));
   }
 
+  @Test
+  void aDomainWithoutAnIndexTakesNoDeletion() {
+    assertThat(send(source, "POST", "/mon/data/" + name + "?create&noindex", "").statusCode())
+        .isEqualTo(200);
+    await(source.client(0).put(domain, KEY, KEY, PutOptions.within(TIMEOUT)));
+    catchUp();
+
+    forge(Attributes.of(EntryKind.DELETION), "");
+
+    assertStops("invalid attributes");
+  }
+
   private void changeSource(PolicyChange... changes) {
     FailedResult.orThrow(await(source.client(0).changePolicy(domain, List.of(changes), TIMEOUT)));
   }
@@ -553,7 +565,10 @@ final class MirrorTest {
     catchUp();
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(() -> await(standbys().reads().endOf(domain)).chunk() > 0);
+        .until(
+            () ->
+                await(Services.of(source.system(0)).standbys().reads().endOf(domain)).chunk() > 0);
+
     put("later", "x");
     catchUp();
     assertThat(logOf(standby)).isEqualTo(logOf(source));

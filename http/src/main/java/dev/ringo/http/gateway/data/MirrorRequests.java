@@ -103,7 +103,7 @@ public final class MirrorRequests {
     String[] parts =
         call.partsAfter((call.route() == Route.PROMOTE ? Call.PROMOTE : Call.MIRROR) + "/");
     Optional<DomainName> name = call.name("domain", parts[0]);
-    if (name.isEmpty()) {
+    if (name.isEmpty() || isReserved(name.get())) {
       return Operation.reply(Replies.INVALID_REQUEST);
     } else if (call.route() == Route.PROMOTE) {
       return () -> orFailure(standbys.promote(name.get()).thenApply(done -> DONE));
@@ -175,12 +175,14 @@ public final class MirrorRequests {
             });
   }
 
+  private static boolean isReserved(DomainName name) {
+    return Route.systemTablePath(name).isPresent()
+        || name.latin1().startsWith(BuiltInTables.PENDING_BACKUP_PREFIX);
+  }
+
   private Source<ByteString, NotUsed> list(Call call) {
     Predicate<CatalogEntry> isShown =
-        it ->
-            call.caller().mayRead(it.visibleName())
-                && Route.systemTablePath(it.domain()).isEmpty()
-                && !it.domain().latin1().startsWith(BuiltInTables.PENDING_BACKUP_PREFIX);
+        it -> call.caller().mayRead(it.visibleName()) && !isReserved(it.domain());
     Duration timeout = call.timeout(Timeouts::get);
     return Source.lazyCompletionStage(() -> context.catalog().sync(timeout))
         .flatMapConcat(
@@ -211,8 +213,7 @@ public final class MirrorRequests {
             domain.table(),
             policy.isStandby(),
             Optional.ofNullable(ends.get(domain.domain())).map(it -> it.next().toString()),
-            reads.revisionOf(domain.domain()),
-            policy.first()));
+            reads.revisionOf(domain.domain())));
   }
 
   private CompletionStage<HttpResponse> erasures(ChunkInfo domain) {
