@@ -19,6 +19,7 @@ import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -116,9 +117,8 @@ final class DomainRestore {
         try {
           send();
           restoreBucketRules(isNew || restored > 0);
-          // Last, because a bucket with object lock accepts no restored entries.
-          if (part.policy().objectLock() && name.equals(part.path())) {
-            gateway.post(Paths.RETENTION + name + "?object-lock=true").text();
+          if (name.equals(part.path())) {
+            restoreIrrevocableLocks();
           }
           return restored + repaired;
         } catch (CommandFailure e) {
@@ -228,7 +228,8 @@ final class DomainRestore {
   }
 
   private static CommandFailure otherData() {
-    return CommandFailure.failed("it contains other data; use --as to restore under another name");
+    return CommandFailure.failed(
+        "it contains other data, or has no entry in common with this backup any more; use --as to restore under another name");
   }
 
   private List<ReplicaRow> replicas() {
@@ -316,6 +317,21 @@ final class DomainRestore {
     } else if (!saved.equals(existing)) {
       printNotice(
           "keeps its CORS rules, lifecycle rules and policy, which differ from the backup's");
+    }
+  }
+
+  /**
+   * Follows the entries: a bucket with object lock accepts no restored ones, and a standby with a
+   * compliance lock none that overwrite.
+   */
+  private void restoreIrrevocableLocks() {
+    part.policy()
+        .compliance()
+        .filter(end -> Instant.parse(end).isAfter(Instant.now()))
+        .filter(end -> retentionPolicy().compliance().isEmpty())
+        .ifPresent(end -> changePolicy("?compliance=" + end));
+    if (part.policy().objectLock()) {
+      changePolicy("?object-lock=true");
     }
   }
 

@@ -34,7 +34,8 @@ record SavedPolicy(
   }
 
   /**
-   * Returns the queries that add the holds, and the limits and locks that a domain does not have.
+   * Returns the queries that add the holds, and the limits and the governance lock that a domain
+   * does not have. That lock lasts at least as long as the compliance lock.
    */
   List<String> queries(SavedPolicy existing) {
     return Stream.of(
@@ -42,7 +43,6 @@ record SavedPolicy(
             query("keep-size", keepSize, existing.keepSize),
             query("quota", quota, existing.quota),
             query("lock", lock, existing.lock),
-            query("compliance", compliance, existing.compliance),
             holds.stream().map(key -> "?hold=" + key))
         .flatMap(it -> it)
         .toList();

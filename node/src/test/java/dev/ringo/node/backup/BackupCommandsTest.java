@@ -289,6 +289,27 @@ final class BackupCommandsTest {
   }
 
   @Test
+  void aComplianceLockFollowsTheEntriesSoThatAStandbyTakesTheirOverwrites() {
+    String end = "2999-01-01T00:00:00Z";
+    String locked =
+        "{\"lock\":\"%s\",\"compliance\":\"%s\",\"holds\":[],\"expired\":0}".formatted(end, end);
+    gateway.on("GET /mon/retention/d", 200, locked);
+    backUpTwo();
+    gateway.on("GET /mon/retention/d", 200, "{\"holds\":[],\"expired\":0}");
+    List<String> expected =
+        List.of(
+            "POST /mon/retention/d?lock=" + end,
+            "POST /mon/data/d?restore",
+            "POST /mon/retention/d?compliance=" + end);
+    gateway.on("POST /mon/data/d?create&replicas=3", 200, "[\"ok\",[\"n\",\"C\"]]");
+    expected.forEach(request -> gateway.on(request, 200, "{\"end\":true}"));
+
+    assertThat(run("restore", "--url", gateway.url()).code()).isZero();
+
+    assertThat(gateway.requests()).containsSubsequence(expected);
+  }
+
+  @Test
   void aRestoreBringsNoErasedValueBack() throws IOException {
     entries("0:1", "0:4", "a", "b");
     var hash = Erasure.hash(0xc1, "a".getBytes(StandardCharsets.UTF_8));
