@@ -41,7 +41,7 @@ public final class Refusals {
       case OBJECT_LOCK ->
           new Failure(
               Reason.LOCKED,
-              "a bucket with object lock cannot have keep or keep-size, and can be deleted only through S3, when it is empty");
+              "a bucket with object lock cannot have keep or keep-size, and only S3 can delete it: remove all its versions, then the bucket. Promote a standby first");
 
       case CODING ->
           new Failure(

@@ -75,6 +75,16 @@ record StandbyLocks(
         || policy.complianceEnd().isAfter(clock.reached().orElse(Instant.EPOCH));
   }
 
+  /** Fails for the moment if the compliance lock may have ended by the source's clock. */
+  void awaitEndOfLock() {
+    refusal(policy.complianceEnd(), "an expiry")
+        .filter(it -> it.reason() == Failure.Reason.UNAVAILABLE)
+        .ifPresent(
+            it -> {
+              throw new ReadException(it);
+            });
+  }
+
   /**
    * Judges entries by the state before all of them, since no entry can weaken a compliance lock for
    * the next. Omits those that have the id of a version or a part, which could replace its content.
@@ -110,10 +120,7 @@ record StandbyLocks(
 
   private CompletionStage<Boolean> isRepeated(MirroredEntry mirrored) {
     ObjectEntry entry = mirrored.describe();
-    boolean isPlainValue = !policy.marksBucket() && mirrored.metadata().attributes().isEmpty();
-    if (isPlainValue) {
-      return completedFuture(false);
-    }
+
     long[] ids = LongStream.of(entry.id().value(), entry.origin().value()).sorted().toArray();
 
     AtomicBoolean isKnown = new AtomicBoolean();

@@ -207,14 +207,31 @@ public record StandbyLog(
         .file()
         .map(
             blob ->
-                puts.putWith(
-                    catalog.current(pair.name()),
-                    first.key(),
-                    first.id(),
-                    blob,
-                    deadline,
-                    () -> attempt(append)))
+                sealAhead(append)
+                    .thenCompose(
+                        any ->
+                            puts.putWith(
+                                catalog.current(pair.name()),
+                                first.key(),
+                                first.id(),
+                                blob,
+                                deadline,
+                                () -> attempt(append))))
         .orElseGet(() -> attempt(append));
+  }
+
+  /**
+   * Seals before a blob is transferred, which would otherwise leave an orphaned copy in the sealed
+   * chunk. Never fails, since the append repeats all checks.
+   */
+  private CompletionStage<Boolean> sealAhead(Append append) {
+    long chunkOfSource = append.entries().get(0).position().chunk();
+    return append.after().chunk() >= chunkOfSource
+        ? completedFuture(false)
+        : Standbys.find(catalog, append.pair())
+            .thenCompose(standby -> endOf(standby.domain()))
+            .thenCompose(end -> sealIfBefore(end, chunkOfSource))
+            .exceptionally(failure -> false);
   }
 
   /** Reads the policy after the end, so that no entry can follow a write to a promoted domain. */

@@ -52,6 +52,14 @@ public record Standbys(
   /** The timeout of each step. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  /** How far an erasure may reach into the standby's future. */
+  private static final Duration MAX_ERASURE_LEAD = Duration.ofDays(1);
+
+  private static final Failure FUTURE_ERASURE =
+      new Failure(
+          Failure.Reason.INVALID,
+          "an erasure of the source covers values of the future: its clocks are wrong, or it is compromised");
+
   private static final Failure OTHER_SOURCE =
       new Failure(
           Failure.Reason.LOCKED,
@@ -114,16 +122,22 @@ public record Standbys(
   /** Expires the chunks that have only entries from before a chunk of the source. */
   private CompletionStage<Done> expire(ChunkInfo standby, long oldestOfSource) {
     RetentionPolicy policy = catalog.policy(standby.domain());
-    if (oldestOfSource == 0 || entries.locksOf(standby).mayProtectAnything()) {
+    if (oldestOfSource == 0 || policy.hasObjectLock()) {
       return completedFuture(Done.done());
     }
     return entries
         .firstChunkFrom(standby.domain(), oldestOfSource)
         .thenCompose(
-            first ->
-                first > policy.first()
-                    ? apply(standby.domain(), List.of(SetStandby.ON, PolicyChange.first(first)))
-                    : completedFuture(Done.done()));
+            first -> {
+              if (first <= policy.first()) {
+                return completedFuture(Done.done());
+              }
+              StandbyLocks locks = entries.locksOf(standby);
+              locks.awaitEndOfLock();
+              return locks.mayProtectAnything()
+                  ? completedFuture(Done.done())
+                  : apply(standby.domain(), List.of(SetStandby.ON, PolicyChange.first(first)));
+            });
   }
 
   private CompletionStage<Done> follow(ChunkInfo standby, RetentionPolicy source, boolean isLevel) {
@@ -133,10 +147,15 @@ public record Standbys(
     return Source.from(
             StandbyPolicy.changes(
                 catalog.policy(standby.domain()), catalog.replicaCount(standby), source))
-        .takeWhile(change -> isLevel || !(change instanceof PolicyChange.ComplianceLock))
+        .takeWhile(change -> isLevel || !forbidsEarlierRemovals(change, source))
         // One by one, as a record does not hold all of them.
         .mapAsync(1, change -> apply(standby.domain(), List.of(SetStandby.ON, change)))
         .run(system);
+  }
+
+  private static boolean forbidsEarlierRemovals(PolicyChange change, RetentionPolicy source) {
+    return change instanceof PolicyChange.ComplianceLock
+        || (change.equals(PolicyChange.OBJECT_LOCK) && source.first() > 0);
   }
 
   private CompletionStage<Done> apply(DomainName internalName, List<PolicyChange> some) {
@@ -156,6 +175,10 @@ public record Standbys(
 
   /** Records erasures of the source, under any domain's name. The nodes then apply them. */
   public CompletionStage<Done> erase(Pair pair, List<Erasure> ofSource) {
+    long latest = clock.now().plus(MAX_ERASURE_LEAD).getEpochSecond();
+    if (ofSource.stream().anyMatch(it -> !it.isOfOneEntry() && it.upTo() > latest)) {
+      return CompletableFuture.failedStage(new ReadException(FUTURE_ERASURE));
+    }
     return find(catalog, pair)
         .thenCompose(
             standby -> {

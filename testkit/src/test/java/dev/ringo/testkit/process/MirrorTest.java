@@ -557,6 +557,48 @@ final class MirrorTest {
   }
 
   @Test
+  void whatHasExpiredAtTheSourceDoesSoBeforeObjectLockArrives() {
+    write("PUT", "", "");
+    put("expired", "x");
+    catchUp();
+    changeSource(PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    Awaitility.await().atMost(TIMEOUT).until(() -> policyOf(source).first() > 0);
+    changeSource(PolicyChange.retentionTime(Duration.ZERO));
+    write("PUT", "?versioning", VERSIONING);
+    write(
+        "PUT",
+        "?object-lock",
+        "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
+    put("new", "y");
+
+    catchUp();
+
+    assertEqualReplies("?versions", "?object-lock");
+  }
+
+  @Test
+  void aLockedDomainKeepsAValueAgainstAForgedOneWithItsIdAndRefusesAnErasureOfTheFuture() {
+    await(source.client(0).create(domain, CreateOptions.within(TIMEOUT)));
+    await(source.client(0).put(domain, KEY, KEY, PutOptions.within(TIMEOUT)));
+    Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+    changeSource(PolicyChange.complianceLock(tomorrow));
+    catchUp();
+    ScanCursor position = await(standbys().entries().position(pair()));
+    ScanCursor next = new ScanCursor(position.chunk(), position.index() + 1, position.tag());
+    MirroredEntry forged =
+        new MirroredEntry(
+            next, logOf(source).get(0).id(), KEY, Metadata.NONE, Content.of(new byte[9]));
+    String hash = Erasure.hash(pair().creation(), KEY);
+    Erasure ofFuture = new Erasure(domain, hash, tomorrow.getEpochSecond() + 3600, 1);
+
+    await(standbys().entries().append(pair(), position, List.of(forged)));
+
+    assertThat(logOf(standby)).isEqualTo(logOf(source));
+    assertThatThrownBy(() -> await(standbys().erase(pair(), List.of(ofFuture))))
+        .hasMessageContaining("values of the future");
+  }
+
+  @Test
   void aStandbyKeepsWhatItsSourceKeepsAndCopiesItOnce() {
     write("PUT", "", "");
     changeSource(PolicyChange.hold(KEY, true), PolicyChange.retentionTime(Duration.ofSeconds(1)));
@@ -607,6 +649,25 @@ final class MirrorTest {
     forge(Attributes.of(EntryKind.VALUE).asNullVersion(), "overwritten");
     assertStops("locked for compliance");
     assertThat(s3(standby, "GET", "/k", "").body()).isEqualTo("kept");
+  }
+
+  @Test
+  void aLargeValueThatBeginsAChunkOfTheSourceIsStoredOnce() {
+    String marker = UUID.randomUUID().toString();
+    write("PUT", "", "");
+    put("k", "x");
+    changeSource(PolicyChange.hold(KEY, true), PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                await(Services.of(source.system(0)).standbys().reads().endOf(domain)).chunk() > 0);
+    put("large", marker + LARGE);
+
+    catchUp();
+
+    assertThat(filesWith(marker).stream().map(it -> it.getParent().getFileName()).distinct())
+        .hasSize(1);
   }
 
   private static List<Path> filesWith(String text) {
