@@ -10,12 +10,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ final class HttpPeer {
   private final List<URI> gateways;
   private final String path;
   private final AtomicInteger connections = new AtomicInteger();
-  private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
+  private final Queue<HttpConnection> idle = new ConcurrentLinkedQueue<>();
 
   private final Optional<Access> access;
   private final Optional<RequestSigner> signer;
@@ -138,7 +138,8 @@ final class HttpPeer {
   }
 
   private CompletionStage<Response> send(Request request) {
-    HttpConnection pooled = idle.poll();
+    // The gateways take turns, even with a single request in flight.
+    HttpConnection pooled = connections.get() < gateways.size() ? null : idle.poll();
     try {
       if (pooled != null) {
         return CompletableFuture.completedFuture(send(pooled, request));
@@ -161,7 +162,7 @@ final class HttpPeer {
       if (connection.isClosing()) {
         connection.close();
       } else {
-        idle.push(connection);
+        idle.add(connection);
       }
       return response;
     } catch (IOException e) {

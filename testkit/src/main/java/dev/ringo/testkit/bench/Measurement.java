@@ -56,7 +56,7 @@ final class Measurement {
     return cpu.toNanos() / 1e6 / completed();
   }
 
-  private static Duration serverCpuTime() {
+  static Duration serverCpuTime() {
     return ProcessHandle.current()
         .descendants()
         .flatMap(server -> server.info().totalCpuDuration().stream())

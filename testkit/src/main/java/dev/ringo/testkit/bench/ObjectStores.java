@@ -3,11 +3,14 @@ package dev.ringo.testkit.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.harness.ProcessNode;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +41,7 @@ final class ObjectStores {
 
   private final Path logs;
   private final Path data;
+  private final List<ProcessBuilder> commands = new ArrayList<>();
   private final List<Process> servers = new ArrayList<>();
 
   private ObjectStores(Processes processes) throws IOException {
@@ -135,12 +140,23 @@ final class ObjectStores {
     List<URI> urls =
         IntStream.of(FreePorts.choose(Processes.NODES)).mapToObj(ObjectStores::urlOf).toList();
     ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs().resolve("ringo-s3"));
-    cluster.start(
+    List<NodeSpec> nodes =
         urls.stream()
-            .map(url -> withS3(processes.node().withData(store.data), url, token))
-            .toList());
+            .map(
+                url ->
+                    withS3(
+                        processes.node().withId(NodeId.random()).withData(store.data), url, token))
+            .toList();
+    cluster.start(nodes);
     Peer bucket = store.signedBucket(urls, root);
-    return new Peer(bucket.put(), bucket.get(), true, cluster::close);
+    return new Peer(bucket.put(), bucket.get(), true, cluster::close)
+        .withRestart(
+            whileStopped -> {
+              cluster.nodes().parallelStream().forEach(ProcessNode::terminate);
+              whileStopped.run();
+              cluster.start(nodes);
+              store.awaitPut(bucket, "ready", "ready");
+            });
   }
 
   private static NodeSpec withS3(NodeSpec node, URI url, Path token) {
@@ -172,17 +188,36 @@ final class ObjectStores {
   }
 
   private synchronized void start(String name, ProcessBuilder server) throws IOException {
-    servers.add(
+    commands.add(
         server
             .directory(Files.createDirectory(data.resolve(name)).toFile())
             .redirectErrorStream(true)
-            .redirectOutput(logs.resolve(name + ".log").toFile())
-            .start());
+            .redirectOutput(logs.resolve(name + ".log").toFile()));
+    servers.add(server.start());
+  }
+
+  private synchronized void restart(Runnable whileStopped) {
+    servers.forEach(Process::destroy);
+    servers.forEach(
+        it -> it.onExit().orTimeout(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join());
+    servers.clear();
+    whileStopped.run();
+    try {
+      for (ProcessBuilder server : commands) {
+        servers.add(server.start());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Peer awaitPut(Peer peer) {
     awaitPut(peer, "ready", "ready");
-    return peer;
+    return peer.withRestart(
+        whileStopped -> {
+          restart(whileStopped);
+          awaitPut(peer, "ready", "ready");
+        });
   }
 
   private void awaitPut(Peer peer, String key, String value) {

@@ -85,6 +85,11 @@ enum PeerKind {
         || program().isPresent();
   }
 
+  /** Whether it is an object store whose servers can be restarted with their data. */
+  boolean canRestart() {
+    return this == RINGO_S3 || program().isPresent();
+  }
+
   /** Returns the program that has to be on the {@code PATH}. */
   Optional<String> program() {
     return switch (this) {

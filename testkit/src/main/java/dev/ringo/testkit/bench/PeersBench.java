@@ -2,6 +2,7 @@ package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +104,20 @@ final class PeersBench implements Callable<Integer> {
               + " in one more run. Switches and calls need perf and root.")
   private boolean counts;
 
+  @Option(
+      names = "--quiet",
+      description =
+          "Measures latency under a light load instead: loads 790 MB, restarts the servers with a cold page cache, and"
+              + " sends 100 gets and 20 puts per second, for two phases of --seconds. Then lone gets follow."
+              + " For ringo-s3, seaweedfs and minio. Needs Linux and root.")
+  private boolean isQuiet;
+
+  @Option(
+      names = "--trace",
+      description =
+          "With --quiet, shows what the servers' threads and the disk did during the slowest gets.")
+  private boolean traces;
+
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
@@ -122,10 +137,19 @@ final class PeersBench implements Callable<Integer> {
           "--outstanding must be 1 to 10000, --warm-up 0 or more, the other numbers 1 or more");
     }
     List<ObjectLoad.Shape> shapes = objects.stream().map(ObjectLoad.Shape::parse).toList();
+    if (isQuiet
+        && !(here == null ? systems : List.of(here)).stream().allMatch(PeerKind::canRestart)) {
+      throw CommandFailure.usage(
+          "--quiet needs --systems with ringo-s3, seaweedfs, seaweedfs-s3 or minio");
+    } else if (isQuiet && !Files.isWritable(QuietLoad.DROP_CACHES)) {
+      throw CommandFailure.usage("--quiet needs Linux and root, to empty the page cache");
+    }
     if (here != null) {
       Optional<Path> counters = counts ? Optional.of(processes.addCounters()) : Optional.empty();
       try (Peer peer = here.start(processes)) {
-        if (here.isOnDisk()) {
+        if (isQuiet) {
+          new QuietLoad(peer, traces).run(Duration.ofSeconds(seconds));
+        } else if (here.isOnDisk()) {
           List<ObjectLoad> loads =
               shapes.stream()
                   .map(shape -> new ObjectLoad(peer, shape, keys, megabytes * MB))

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
@@ -20,9 +21,18 @@ final class PeersTable {
 
   private static final String MARK = "result\t";
   private static final String COSTS = "costs\t";
+  private static final String FIGURE = "figure\t";
 
   private final Map<String, Map<PeerKind, Result>> byLoad = new LinkedHashMap<>();
   private final List<Object[]> costs = new ArrayList<>();
+  private final Map<String, Map<PeerKind, String>> figures = new LinkedHashMap<>();
+
+  /**
+   * Returns the line in which a child process reports a cell of a table with a column per store.
+   */
+  static String line(String row, String figure) {
+    return FIGURE + row + "\t" + figure;
+  }
 
   /** Returns the line in which a child process reports a result. */
   static String line(String load, Measurement measured) {
@@ -49,12 +59,17 @@ final class PeersTable {
   void add(PeerKind system, String line) {
     if (line.startsWith(MARK)) {
       String[] fields = line.split("\t", -1);
-      double[] figures = Stream.of(fields).skip(2).mapToDouble(Double::parseDouble).toArray();
+      double[] numbers = Stream.of(fields).skip(2).mapToDouble(Double::parseDouble).toArray();
       byLoad
           .computeIfAbsent(fields[1], first -> new EnumMap<>(PeerKind.class))
           .put(
               system,
-              new Result(figures[0], figures[1], figures[2], figures[3], figures[4], figures[5]));
+              new Result(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5]));
+    } else if (line.startsWith(FIGURE)) {
+      String[] fields = line.split("\t", -1);
+      figures
+          .computeIfAbsent(fields[1], first -> new EnumMap<>(PeerKind.class))
+          .put(system, fields[2]);
     } else if (line.startsWith(COSTS)) {
       costs.add(line.substring(COSTS.length()).split("\t", -1));
     }
@@ -62,6 +77,22 @@ final class PeersTable {
 
   @Override
   public String toString() {
+    return figures.isEmpty() ? loadTable() : figureTable().toString();
+  }
+
+  private TextTable figureTable() {
+    Set<PeerKind> systems = figures.values().iterator().next().keySet();
+    TextTable table =
+        new TextTable(
+            Stream.concat(Stream.of(""), systems.stream().map(PeerKind::toString))
+                .toArray(String[]::new));
+    figures.forEach(
+        (row, cells) ->
+            table.add(Stream.concat(Stream.of(row), systems.stream().map(cells::get)).toArray()));
+    return table;
+  }
+
+  private String loadTable() {
     TextTable table =
         new TextTable(
             "load, in flight",
