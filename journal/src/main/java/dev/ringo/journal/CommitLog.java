@@ -8,13 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * The write-ahead log of all data files: one write and one fsync for many files. After a crash, its
@@ -29,12 +34,21 @@ import java.util.concurrent.ThreadLocalRandom;
  *   commit-0  | generation 7, records ...          |   receives records
  *   commit-1  | generation 6, records ... | old ... |   its data files are synced, or soon will be
  * </pre>
+ *
+ * <p>A large batch bypasses the log, so that it is written once: a <i>direct write</i> syncs the
+ * data file instead. A crash may tear it, which recovery must not take for damage. So a file gets
+ * direct writes only after a {@linkplain CommitRecord#marker marker} in the active segment is
+ * durable. Another marker follows each of them, and is synced with the next record.
  */
 final class CommitLog implements AutoCloseable {
 
   private static final class Segment {
     final FileChannel channel;
     final Set<DataFile> written = new HashSet<>();
+
+    /** The files that have a durable marker here, and their ids at that time. */
+    final Map<DataFile, Long> marked = new HashMap<>();
+
     CompletableFuture<Void> synced = CompletableFuture.completedFuture(null);
 
     Segment(FileChannel channel) {
@@ -46,6 +60,9 @@ final class CommitLog implements AutoCloseable {
   private static final int ZERO_FILL_BYTES = 256 * 1024;
 
   private static final int MAX_RELEASED_FILES = 32;
+
+  /** Below this size, a second write costs less than the fsync of a file that grows. */
+  static final int MIN_DIRECT_BYTES = 64 * 1024;
 
   /** The first bytes of an empty segment. Zeros could be a lost sector, with records behind it. */
   private static final byte[] INVALIDATED = "empty".getBytes(StandardCharsets.US_ASCII);
@@ -62,6 +79,14 @@ final class CommitLog implements AutoCloseable {
 
   /** The number of files with records in the log that were released since the last switch. */
   private int releasedFiles;
+
+  private volatile boolean hasDirectWrites;
+
+  /**
+   * The number of switches until no segment has the record of a failed write. Its replay would
+   * overwrite the direct write that has taken its place.
+   */
+  private int switchesUntilClean;
 
   private CommitLog(
       Path root,
@@ -81,7 +106,7 @@ final class CommitLog implements AutoCloseable {
   /** Replays missing records into the data files, then opens the log. */
   static CommitLog open(Path root, HighWaterMarks marks, long limit, Executor checkpointer)
       throws IOException {
-    Redo.run(root, marks);
+    boolean isClean = Redo.run(root, marks);
     Segment first = new Segment(openSegment(root, 0));
     Segment second = new Segment(openSegment(root, 1));
     Disk.forceDirectory(root);
@@ -98,7 +123,9 @@ final class CommitLog implements AutoCloseable {
     long generation =
         Math.max(last, System.currentTimeMillis() << 10)
             + ThreadLocalRandom.current().nextInt(1, 1 << 20);
-    return new CommitLog(root, marks, limit, checkpointer, segments, generation);
+    CommitLog log = new CommitLog(root, marks, limit, checkpointer, segments, generation);
+    log.switchesUntilClean = isClean ? 0 : 1;
+    return log;
   }
 
   static FileChannel openSegment(Path root, int number) throws IOException {
@@ -109,8 +136,44 @@ final class CommitLog implements AutoCloseable {
         StandardOpenOption.WRITE);
   }
 
+  /** Allows markers and direct writes, which release 0.2.0 cannot recover. Thread-safe. */
+  void enableDirectWrites() {
+    hasDirectWrites = true;
+  }
+
+  private boolean isWorthDirectWrite(CommitRecord record) {
+    return hasDirectWrites && record.bytes().remaining() >= MIN_DIRECT_BYTES;
+  }
+
+  /** Whether the bytes of a record may be synced in their data file instead of being appended. */
+  boolean allowsDirectWrite(CommitRecord record) {
+    return isWorthDirectWrite(record)
+        && switchesUntilClean == 0
+        && Objects.equals(segments.get(active).marked.get(record.file()), record.file().id());
+  }
+
+  /** Must be called when a write has failed whose record may be in the log. */
+  void onFailedWrite() {
+    switchesUntilClean = segments.size();
+  }
+
+  /** Writes a marker at the end of each file, without an fsync. */
+  void mark(Collection<DataFile> files) throws IOException {
+    write(files.stream().map(file -> CommitRecord.marker(file, file.end())).toList(), false);
+  }
+
   /** Writes and syncs records. After an exception, they may or may not be on the disk. */
   void append(List<CommitRecord> records) throws IOException {
+    List<CommitRecord> markers =
+        records.stream()
+            .filter(this::isWorthDirectWrite)
+            .map(record -> CommitRecord.marker(record.file(), record.offset()))
+            .toList();
+    write(Stream.concat(markers.stream(), records.stream()).toList(), true);
+    markers.forEach(it -> segments.get(active).marked.put(it.file(), it.file().id()));
+  }
+
+  private void write(List<CommitRecord> records, boolean syncs) throws IOException {
     ByteBuffer[] bytes =
         records.stream().flatMap(record -> record.encode(generation)).toArray(ByteBuffer[]::new);
     long length = 0;
@@ -119,7 +182,7 @@ final class CommitLog implements AutoCloseable {
     }
     if (hasFailed || (end > 0 && end + length > limit)) {
       switchSegment();
-      append(records);
+      write(records, syncs);
       return;
     }
     // A failed write may leave whole records, so the next one needs a higher generation.
@@ -131,7 +194,9 @@ final class CommitLog implements AutoCloseable {
     while (written < length) {
       written += segment.channel.write(bytes);
     }
-    segment.channel.force(false);
+    if (syncs) {
+      segment.channel.force(false);
+    }
     end += length;
     hasFailed = false;
   }
@@ -155,6 +220,8 @@ final class CommitLog implements AutoCloseable {
     awaitSynced(next);
     invalidate(next.channel);
     next.written.clear();
+    next.marked.clear();
+    switchesUntilClean = Math.max(0, switchesUntilClean - 1);
     Segment full = segments.get(active);
     Set<DataFile> files = Set.copyOf(full.written);
     full.synced = CompletableFuture.runAsync(() -> forceAll(files), checkpointer);

@@ -22,6 +22,14 @@ record CommitRecord(DataFile file, long offset, ByteBuffer bytes) {
   /** The offset of the first byte that the CRC covers. */
   static final int CRC_FROM = 2 * Integer.BYTES;
 
+  /**
+   * Returns a record without bytes. It says that a file is durable up to an offset, and that direct
+   * writes may have extended it.
+   */
+  static CommitRecord marker(DataFile file, long offset) {
+    return new CommitRecord(file, offset, ByteBuffer.allocate(0));
+  }
+
   /** Joins this record and the one that continues it. */
   CommitRecord followedBy(CommitRecord next) {
     ByteBuffer both = ByteBuffer.allocate(bytes.remaining() + next.bytes.remaining());

@@ -16,9 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   requests ──> frames, with their offsets ──> commit log, fsync ──> data files ──> replies
  * </pre>
+ *
+ * <p>Large batches are synced in their data files instead, at the same time: see {@link CommitLog}.
  *
  * <p>A persistent actor writes one event after the other, so the queue is never much longer than
  * the number of persistent actors.
@@ -63,6 +69,9 @@ final class Committer implements AutoCloseable {
   /** Soft limit on the entry bytes in one batch. */
   private static final long MAX_BATCH_BYTES = 8 * 1024 * 1024;
 
+  /** Each takes a thread and an fsync. Further files of a batch share the fsync of the log. */
+  private static final int MAX_DIRECT_WRITES = 4;
+
   private static final String COMMIT_LOG_NAME = "the commit log";
 
   private final Optional<CommitLog> log;
@@ -70,6 +79,8 @@ final class Committer implements AutoCloseable {
   private final WriteFailures writeFailures;
   private final BlockingQueue<Request> queue = new LinkedBlockingQueue<>();
   private final Thread thread = new Thread(this::run, "ringo-journal");
+  private final ExecutorService directWriters =
+      Executors.newCachedThreadPool(task -> new Thread(task, "ringo-journal-direct"));
 
   /** The open files, the least recently written one first. */
   private final Map<DataFile, DataFile> open = new LinkedHashMap<>(16, 0.75f, true);
@@ -145,6 +156,11 @@ final class Committer implements AutoCloseable {
         : clearSegment(0).thenCompose(done -> clearSegment(1));
   }
 
+  /** See {@link CommitLog#enableDirectWrites}. */
+  void enableDirectWrites() {
+    log.ifPresent(CommitLog::enableDirectWrites);
+  }
+
   private CompletableFuture<Void> clearSegment(int number) {
     AtomicReference<CompletableFuture<Void>> cleared = new AtomicReference<>();
     return run(() -> cleared.set(log.get().clear(number))).thenCompose(done -> cleared.get());
@@ -171,6 +187,7 @@ final class Committer implements AutoCloseable {
       } catch (Throwable e) {
         // The waiting requests get the failure, and the thread continues with the next ones.
         LOG.error("a write to the journal failed", e);
+        log.ifPresent(CommitLog::onFailedWrite);
         requests.forEach(request -> request.done().completeExceptionally(e));
       } finally {
         writeFailures.end();
@@ -202,8 +219,10 @@ final class Committer implements AutoCloseable {
 
   private void commitBatch(List<Request> requests) {
     List<PositionedWrite> writes = position(requests);
-    if (!writes.isEmpty() && appendToLog(writes)) {
-      writeToFiles(writes);
+    if (log.isPresent() && !writes.isEmpty()) {
+      commit(log.get(), writes);
+    } else {
+      writeToFiles(writes, Set.of());
     }
     for (Request request : requests) {
       if (request instanceof Task task) {
@@ -274,10 +293,8 @@ final class Committer implements AutoCloseable {
     return new Deletion(Math.min(delete.to(), highest), highest);
   }
 
-  private boolean appendToLog(List<PositionedWrite> writes) {
-    if (log.isEmpty()) {
-      return true;
-    }
+  /** Makes the writes of each file durable in the log or in that file, and then applies them. */
+  private void commit(CommitLog commitLog, List<PositionedWrite> writes) {
     // With one record for each file, a torn write of the log leaves no gap in any of them.
     Map<DataFile, CommitRecord> records = new LinkedHashMap<>();
     for (PositionedWrite one : writes) {
@@ -285,18 +302,65 @@ final class Committer implements AutoCloseable {
       records.merge(
           file, new CommitRecord(file, one.position(), one.bytes()), CommitRecord::followedBy);
     }
+    boolean hasDeletion = writes.stream().anyMatch(one -> one.request() instanceof Delete);
+    Executor writers = records.size() == 1 ? Runnable::run : directWriters;
+    Map<DataFile, CompletableFuture<Boolean>> direct = new HashMap<>();
+    List<CommitRecord> logged = new ArrayList<>();
+    for (CommitRecord record : records.values()) {
+      DataFile file = record.file();
+      if (!hasDeletion
+          && direct.size() < MAX_DIRECT_WRITES
+          && commitLog.allowsDirectWrite(record)) {
+        direct.put(
+            file, CompletableFuture.supplyAsync(() -> file.writeDirect(record.bytes()), writers));
+      } else {
+        logged.add(record);
+      }
+    }
     try {
-      log.get().append(List.copyOf(records.values()));
-      writeFailures.recordSuccess(COMMIT_LOG_NAME);
-      return true;
+      appendToLog(commitLog, logged, writes);
+    } finally {
+      CompletableFuture.allOf(direct.values().toArray(CompletableFuture<?>[]::new)).join();
+    }
+    List<DataFile> failed =
+        direct.keySet().stream().filter(file -> !direct.get(file).join()).toList();
+    failed.forEach(direct::remove);
+    appendToLog(commitLog, failed.stream().map(records::get).toList(), writes);
+
+    writeToFiles(
+        writes.stream().filter(one -> !one.request().done().isDone()).toList(), direct.keySet());
+    try {
+      if (!direct.isEmpty()) {
+        commitLog.mark(direct.keySet());
+      }
     } catch (IOException e) {
+      // The writes are durable without their markers.
       writeFailures.recordFailure(COMMIT_LOG_NAME, e);
-      writes.forEach(one -> one.request().done().completeExceptionally(e));
-      return false;
+      commitLog.onFailedWrite();
     }
   }
 
-  private void writeToFiles(List<PositionedWrite> writes) {
+  /** Appends records. If that fails, so do the writes to their files. */
+  private void appendToLog(
+      CommitLog commitLog, List<CommitRecord> records, List<PositionedWrite> writes) {
+    if (records.isEmpty()) {
+      return;
+    }
+    try {
+      commitLog.append(records);
+      writeFailures.recordSuccess(COMMIT_LOG_NAME);
+    } catch (IOException e) {
+      writeFailures.recordFailure(COMMIT_LOG_NAME, e);
+      commitLog.onFailedWrite();
+      Set<DataFile> files = records.stream().map(CommitRecord::file).collect(Collectors.toSet());
+      writes.stream()
+          .filter(one -> files.contains(one.request().file()))
+          .forEach(one -> one.request().done().completeExceptionally(e));
+    }
+  }
+
+  /** Appends writes to their files, of which some have the bytes already. */
+  private void writeToFiles(List<PositionedWrite> writes, Set<DataFile> synced) {
     Set<DataFile> failed = new HashSet<>();
     for (PositionedWrite one : writes) {
       Request request = one.request();
@@ -308,7 +372,11 @@ final class Committer implements AutoCloseable {
         open.put(file, file);
         if (request instanceof Write write) {
           Trailer last = write.events().get(write.events().size() - 1).trailer();
-          file.append(one.position(), one.bytes(), last.sequenceNumber());
+          if (synced.contains(file)) {
+            file.appendSynced(one.bytes(), last.sequenceNumber());
+          } else {
+            file.append(one.position(), one.bytes(), last.sequenceNumber());
+          }
         } else {
           file.append(one.position(), one.bytes(), deletion((Delete) request));
           file.compact();
@@ -316,6 +384,7 @@ final class Committer implements AutoCloseable {
         writeFailures.recordSuccess(file.path().toString());
       } catch (IOException e) {
         failed.add(file);
+        log.ifPresent(CommitLog::onFailedWrite);
         fail(request, e);
       }
     }
@@ -343,5 +412,6 @@ final class Committer implements AutoCloseable {
   @Override
   public void close() {
     run(() -> stopped = true).join();
+    directWriters.shutdown();
   }
 }

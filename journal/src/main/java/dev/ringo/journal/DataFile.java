@@ -392,12 +392,56 @@ final class DataFile {
     apply(deletion);
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // The committer allocates a buffer for each write.
+  /**
+   * Writes and syncs bytes at the end of the file, which moves only with {@link #appendSynced}. Any
+   * thread may call it while the committer waits.
+   *
+   * @return false if that has failed, so that the commit log must take the bytes
+   */
+  boolean writeDirect(ByteBuffer bytes) {
+    synchronized (syncLock) {
+      FileChannel written;
+      synchronized (this) {
+        try {
+          if (syncFailed) {
+            return false;
+          }
+          writeAtEnd(bytes);
+          written = channel();
+        } catch (IOException e) {
+          LOG.debug("a direct write to {} failed, and is repeated: {}", path(), e.toString());
+          return false;
+        }
+      }
+      try {
+        written.force(false);
+        return true;
+      } catch (IOException e) {
+        synchronized (this) {
+          syncFailed = true;
+          tryTruncate(e);
+        }
+        LOG.warn("could not sync {}, so the commit log takes its writes: {}", path(), e.toString());
+        return false;
+      }
+    }
+  }
+
+  /** Like {@link #append}, for events that {@link #writeDirect} has written. */
+  synchronized void appendSynced(ByteBuffer bytes, long lastSequenceNumber) {
+    advance(bytes);
+    highest = Math.max(highest, lastSequenceNumber);
+  }
+
   private synchronized void write(long offset, ByteBuffer bytes) throws IOException {
     if (offset != end) {
       throw new IllegalStateException(path() + " ends at " + end + ", not at " + offset);
     }
-    int length = bytes.remaining();
+    writeAtEnd(bytes);
+    advance(bytes);
+  }
+
+  private void writeAtEnd(ByteBuffer bytes) throws IOException {
     dirty = true;
     try {
       heads.writeData(channel(), end, bytes);
@@ -405,8 +449,16 @@ final class DataFile {
       tryTruncate(e);
       throw e;
     }
+  }
+
+  @SuppressWarnings({
+    "ByteBufferBackingArray", // The committer allocates a buffer for each write.
+    "NonAtomicVolatileUpdate" // Only the committer writes.
+  })
+  private void advance(ByteBuffer bytes) {
+    dirty = true;
     heads.add(id, end, bytes.array());
-    end += length;
+    end += bytes.remaining();
   }
 
   /** Tries to truncate a partial write; otherwise the next write or the next start removes it. */

@@ -388,6 +388,14 @@ public final class FileJournal extends AsyncWriteJournal {
     return files.committer().run(cut);
   }
 
+  /**
+   * Lets large batches bypass the commit log. From then on, release 0.2.0 could take a write that a
+   * crash has torn for damage.
+   */
+  public static void enableDirectWrites(ClassicActorSystemProvider system) {
+    JournalFiles.get(system).committer().enableDirectWrites();
+  }
+
   /** Removes the contents of the commit log, once the data files have them. */
   public static CompletionStage<Void> clearCommitLog(ClassicActorSystemProvider system) {
     return JournalFiles.get(system).committer().clearLog();

@@ -3,6 +3,7 @@ package dev.ringo.journal;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.HighWaterMark;
+import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -48,6 +50,9 @@ final class Redo implements AutoCloseable {
 
     /** The end of the last record of this file or of a successor; null if there is none. */
     HighWaterMark logged;
+
+    /** Whether the log has a {@linkplain CommitRecord#marker marker} for it. */
+    boolean hasDirectWrites;
 
     Target(Path file, long id) {
       this.file = file;
@@ -89,10 +94,14 @@ final class Redo implements AutoCloseable {
     return root.resolve("commit-" + number);
   }
 
-  /** Replays deferred records, then both log segments, oldest first, and raises the marks. */
-  static void run(Path root, HighWaterMarks marks) throws IOException {
+  /**
+   * Replays deferred records, then both log segments, oldest first, and raises the marks.
+   *
+   * @return whether no record reaches beyond the end of its file, as that of a failed write may
+   */
+  static boolean run(Path root, HighWaterMarks marks) throws IOException {
     try {
-      replay(root, marks);
+      return replay(root, marks);
     } catch (IOException e) {
       if (!Disk.isDeviceError(e)) {
         throw e;
@@ -102,17 +111,17 @@ final class Redo implements AutoCloseable {
           LOG.error("{} had a bad sector, whose records are lost", segment);
         }
       }
-      replay(root, marks);
+      return replay(root, marks);
     }
   }
 
-  private static void replay(Path root, HighWaterMarks marks) throws IOException {
+  private static boolean replay(Path root, HighWaterMarks marks) throws IOException {
     try (Redo redo = new Redo(root, false)) {
       for (String name : deferred(root)) {
         redo.attempt(name, () -> complete(root.resolve(name)));
       }
       redo.forEach(redo::write);
-      redo.finish();
+      redo.finish(marks::of);
       for (String name : redo.failed) {
         redo.defer(name).ifPresent(end -> marks.raise(name, end));
       }
@@ -123,6 +132,8 @@ final class Redo implements AutoCloseable {
             }
           });
       marks.sync();
+      return redo.failed.isEmpty()
+          && redo.targets.values().stream().allMatch(it -> it.farthest <= it.end);
     }
   }
 
@@ -171,7 +182,7 @@ final class Redo implements AutoCloseable {
     try (Redo redo = new Redo(root, true);
         FileChannel log = FileChannel.open(deferred, StandardOpenOption.READ)) {
       forEach(log, generation -> true, redo::write);
-      redo.finish();
+      redo.finish(name -> Optional.empty());
     }
     Files.delete(deferred);
     // They must not reappear after a power loss, as they may contain entries erased since.
@@ -359,6 +370,7 @@ final class Redo implements AutoCloseable {
       // The data file was replaced since, and the new one has all events to keep.
       return;
     }
+    target.hasDirectWrites |= !record.bytes().hasRemaining();
     FileChannel channel = open(target.file);
     if (rewrite || !has(channel, record.offset(), record.bytes())) {
       changedBytes += record.bytes().remaining();
@@ -406,9 +418,9 @@ final class Redo implements AutoCloseable {
     return channel;
   }
 
-  private void finish() throws IOException {
+  private void finish(Function<String, Optional<HighWaterMark>> marks) throws IOException {
     for (Map.Entry<String, Target> target : targets.entrySet()) {
-      attempt(target.getKey(), () -> finish(target.getValue()));
+      attempt(target.getKey(), () -> finish(target.getValue(), marks.apply(target.getKey())));
     }
     if (changedBytes > 0) {
       LOG.info("replayed {} bytes from the commit log", changedBytes);
@@ -417,13 +429,15 @@ final class Redo implements AutoCloseable {
 
   /**
    * Truncates data that is not in the log and so was never acknowledged. A complete event is kept,
-   * because it means that the log is damaged.
+   * because it is from a direct write, or else means that the log is damaged.
    */
-  private void finish(Target target) throws IOException {
+  private void finish(Target target, Optional<HighWaterMark> mark) throws IOException {
     FileChannel channel = open(target.file);
     long size = channel.size();
     if (target.end > 0 && size > target.end) {
-      if (size > target.farthest && new EventReader(channel, target.end, size).next()) {
+      if (size > target.farthest && target.hasDirectWrites) {
+        keepDirectWrites(channel, target, mark.filter(it -> it.id() == target.id));
+      } else if (size > target.farthest && new EventReader(channel, target.end, size).next()) {
         LOG.warn("keeping events that are in a data file but missing from the commit log");
       } else {
         channel.truncate(target.end);
@@ -431,6 +445,23 @@ final class Redo implements AutoCloseable {
     }
     // Includes data that was there already, because it may not be on the disk yet.
     channel.force(true);
+  }
+
+  /** Keeps what is known to have been synced, and the intact writes after it. The rest is torn. */
+  private static void keepDirectWrites(
+      FileChannel file, Target target, Optional<HighWaterMark> mark) throws IOException {
+    long end = Math.max(target.end, mark.map(HighWaterMark::end).orElse(0L));
+    // An unreadable sector fails the recovery of this file, since it may have been acknowledged.
+    EventReader events = new EventReader(file, Math.min(end, file.size()), file.size());
+    while (events.next() && events.state() == EventReader.State.INTACT) {
+      end = events.event().map(Trailer::following).orElse(0) == 0 ? events.end() : end;
+    }
+    if (end < file.size()) {
+      LOG.info("{}: truncating {} bytes of an unfinished write", target.file, file.size() - end);
+      file.truncate(end);
+    }
+    HighWaterMark kept = new HighWaterMark(target.id, end);
+    target.logged = kept.isAfter(target.logged) ? kept : target.logged;
   }
 
   @Override

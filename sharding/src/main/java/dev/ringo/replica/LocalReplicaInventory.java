@@ -11,6 +11,7 @@ import dev.ringo.job.Jobs;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
@@ -99,6 +100,12 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     if (store.onDisk()) {
       // Fails here if the directory cannot be used.
       FileJournal.open(system);
+      log.subscribe(
+          delta -> {
+            if (log.image().formatVersion() >= FormatVersion.RELEASE_0_3) {
+              FileJournal.enableDirectWrites(system);
+            }
+          });
       startBlobs(transport, rpc, catalog, store.node());
     }
     limit = limit(store, maxBytes);

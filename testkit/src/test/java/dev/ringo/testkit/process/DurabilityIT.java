@@ -41,6 +41,7 @@ final class DurabilityIT {
   private ProcessHarness cluster;
   private RetryingClient client;
   private ProcessNode node;
+  private String chunkSize = "100KiB";
 
   @BeforeAll
   static void requireLoopDisks(@TempDir Path scratch) throws IOException {
@@ -87,6 +88,29 @@ final class DurabilityIT {
     faults.skipSyncs(directory().resolve("commit-0"));
     faults.skipSyncs(directory().resolve("commit-1"));
     client.ok("POST", DOMAIN + "/unsynced", "value");
+    cutPower();
+    assertThat(client.get(DOMAIN + "/unsynced")).isEmpty();
+  }
+
+  @Test
+  void mediumValuesSurviveOnlyWithTheFsyncOfTheirDataFile() {
+    chunkSize = "10MiB";
+    cutPower();
+    String padding = " ".repeat(100_000);
+    // The first one goes through the commit log.
+    List<String> keys = List.of("first", "second", "third");
+    keys.forEach(key -> client.ok("POST", DOMAIN + "/" + key, "medium " + key + padding));
+    assertThat(filesWith("medium third")).singleElement().matches(it -> it.endsWith("data"));
+    cutPower();
+    for (String key : keys) {
+      assertThat(client.get(DOMAIN + "/" + key + "?single").strip()).isEqualTo("medium " + key);
+    }
+
+    client.ok("POST", DOMAIN + "/logged", padding);
+    faults.skipSyncs(filesWith("medium third").get(0));
+    faults.skipSyncs(directory().resolve("commit-0"));
+    faults.skipSyncs(directory().resolve("commit-1"));
+    client.ok("POST", DOMAIN + "/unsynced", padding);
     cutPower();
     assertThat(client.get(DOMAIN + "/unsynced")).isEmpty();
   }
@@ -183,7 +207,7 @@ final class DurabilityIT {
                 "ringo.http.timeout.put=30s",
                 "ringo.http.timeout.create=30s",
                 "ringo.domain.replicas=1",
-                "ringo.domain.chunk-size=100KiB",
+                "ringo.domain.chunk-size=" + chunkSize,
                 "ringo.journal.commit-log-size=1MiB",
                 "ringo.compaction.delay=1s",
                 "ringo.table.compaction-threshold=4KiB",
