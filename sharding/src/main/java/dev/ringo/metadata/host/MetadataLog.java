@@ -60,6 +60,9 @@ public final class MetadataLog implements Extension {
   /** Each renewal takes a round trip to all voters, which is much of a small cluster's CPU time. */
   private static final Duration RENEW_AFTER = Duration.ofMillis(450);
 
+  /** How long the lease is renewed after its last use, so that a lone request need not wait. */
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
   private static final ExtensionId<MetadataLog> ID = new OnePerSystem<>(MetadataLog::new);
   private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
@@ -83,6 +86,9 @@ public final class MetadataLog implements Extension {
   private volatile LogState state = LogState.INITIAL;
   private final AtomicLong syncedNanos = new AtomicLong(System.nanoTime() - LEASE.toNanos());
   private volatile long leaderSeenNanos = System.nanoTime();
+  private volatile long usedNanos;
+
+  /** Whether a renewal is in flight or scheduled. */
   private final AtomicBoolean isRenewing = new AtomicBoolean();
 
   private MetadataLog(ActorSystem<?> system) {
@@ -245,14 +251,37 @@ public final class MetadataLog implements Extension {
 
   /**
    * Whether the image has every change whose writer has completed {@link #awaitLeases} (Gray and
-   * Cheriton 1989). Calls renew the lease in the background, shortly before it ends.
+   * Cheriton 1989). After a call, the lease is renewed in the background for {@link #KEEP_ALIVE}.
    */
   public boolean hasLease() {
-    long age = System.nanoTime() - syncedNanos.get();
-    if (age > RENEW_AFTER.toNanos() && !isInMinority() && isRenewing.compareAndSet(false, true)) {
-      sync(RENEWAL_TIMEOUT).thenRun(() -> isRenewing.set(false));
+    long now = System.nanoTime();
+    usedNanos = now;
+    if (!isRenewing.get() && !isInMinority() && isRenewing.compareAndSet(false, true)) {
+      renew();
     }
-    return age < LEASE.toNanos();
+    return now - syncedNanos.get() < LEASE.toNanos();
+  }
+
+  /** Renews the lease when that is due. After a failure, only the next use tries again. */
+  private void renew() {
+    long now = System.nanoTime();
+    long dueNanos = syncedNanos.get() + RENEW_AFTER.toNanos() - now;
+    if (now - usedNanos > KEEP_ALIVE.toNanos()) {
+      isRenewing.set(false);
+    } else if (dueNanos > 0) {
+      CompletableFuture.delayedExecutor(dueNanos, TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(this::renew);
+    } else {
+      sync(RENEWAL_TIMEOUT)
+          .thenAccept(
+              isSynced -> {
+                if (isSynced) {
+                  renew();
+                } else {
+                  isRenewing.set(false);
+                }
+              });
+    }
   }
 
   /**
