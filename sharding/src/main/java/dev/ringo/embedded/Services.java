@@ -71,6 +71,7 @@ import dev.ringo.request.RequestSender;
 import dev.ringo.request.RequestsByName;
 import dev.ringo.request.admin.DomainChanges;
 import dev.ringo.request.admin.Fences;
+import dev.ringo.request.object.LocalDownload;
 import dev.ringo.request.object.NativeReads;
 import dev.ringo.request.object.ObjectLog;
 import dev.ringo.request.read.ChunkReader;
@@ -126,6 +127,7 @@ public final class Services implements Extension {
   private final Proofs proofs;
   private final RingoClient client;
   private final Standbys standbys;
+  private final LocalDownload.Factory downloads;
   private final Optional<ReconcileScheduler> reconciler;
   private final DiskMonitor disks;
 
@@ -172,7 +174,7 @@ public final class Services implements Extension {
 
     MinorityAnswers minority = new MinorityAnswers(log);
     ChunkReader reader = new ChunkReader(system, view, rpc, catalog, local, requests, chunks);
-    NodeLookups nodes = new NodeLookups(system, view, rpc, requests, lookups, chunks);
+    NodeLookups nodes = new NodeLookups(view, rpc, requests, lookups, chunks);
     Locator locator = new Locator(chunks, nodes, reader, system.executionContext());
     reads =
         new Reads(
@@ -204,6 +206,14 @@ public final class Services implements Extension {
         new NativePuts(catalog, new RequestsByName(catalog, chunks), gate, quotas, puts);
     ObjectLog objectLog =
         new ObjectLog(system, view, rpc, catalog, reads, scans, puts, quotas, DEFAULT_OPTIONS);
+    downloads =
+        new LocalDownload.Factory(
+            reads,
+            objectLog,
+            rpc.hedges(),
+            system
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig("ringo.download.dispatcher")));
     NativeReads nativeReads =
         new NativeReads(view, catalog, local, requests, reads, scans, objectLog);
 
@@ -403,6 +413,10 @@ public final class Services implements Extension {
 
   public ObjectStore objects() {
     return objects;
+  }
+
+  public LocalDownload.Factory downloads() {
+    return downloads;
   }
 
   public Standbys standbys() {

@@ -26,13 +26,47 @@ public final class HedgeBudget {
 
   /** Counts a read that has just begun. Runs its hedge if it is late and the budget allows. */
   public void ifLate(CompletableFuture<?> read, Runnable hedge) {
+    ifLate(read, false, hedge);
+  }
+
+  /** Runs the hedge at once if the read is a part of one that has been granted its hedge. */
+  public void ifLate(CompletableFuture<?> read, boolean isGranted, Runnable hedge) {
+    if (!isGranted) {
+      countRead();
+      unlessDone(read, delay, () -> spend(hedge));
+    } else if (!read.isDone()) {
+      hedge.run();
+    }
+  }
+
+  /** Like {@link #ifLate}, and also acts on a timeout. Takes one timer unless the read is late. */
+  public void watch(
+      CompletableFuture<?> read, Runnable hedge, Duration timeout, Runnable onTimeout) {
+    countRead();
+    if (delay.compareTo(timeout) >= 0) {
+      unlessDone(read, timeout, onTimeout);
+      return;
+    }
+    unlessDone(
+        read,
+        delay,
+        () -> {
+          unlessDone(read, timeout.minus(delay), onTimeout);
+          spend(hedge);
+        });
+  }
+
+  private void countRead() {
     tokens.updateAndGet(n -> Math.min(n + 1, MAX_TOKENS));
+  }
+
+  /** Runs an action after a time, unless a read completes first. */
+  public void unlessDone(CompletableFuture<?> read, Duration time, Runnable action) {
     if (read.isDone()) {
       return;
     }
     try {
-      Cancellable timer =
-          system.scheduler().scheduleOnce(delay, () -> spend(hedge), system.executionContext());
+      Cancellable timer = system.scheduler().scheduleOnce(time, action, system.executionContext());
       var unused = read.whenComplete((result, failure) -> timer.cancel());
     } catch (IllegalStateException terminated) {
       // The read reports that the actor system has terminated.

@@ -17,14 +17,19 @@ import akka.stream.stage.TimerGraphStageLogic;
 import akka.util.ByteString;
 import dev.ringo.client.RingoClient;
 import dev.ringo.model.Value;
+import dev.ringo.request.object.LocalDownload;
 import java.io.EOFException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Streams a range of a large value in small pieces. Its blocks are only a cache: the budget may
  * reclaim them while the client does not read, and they are fetched again when it continues.
  * Without memory for a block, the stream waits.
+ *
+ * <p>The body of a reply comes from this node's files, as {@link DirectPieces}, for as long as they
+ * serve. The rest comes from a stream of any node's blocks.
  */
 public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
@@ -34,6 +39,9 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   /** Four that {@link RingoClient#stream} reads ahead, one in the queue, and one being sent. */
   private static final int MAX_BLOCKS_HELD = 6;
 
+  /** How long a client may pause before its file is closed, which may have been erased. */
+  private static final Duration IDLE_FILE = Duration.ofSeconds(1);
+
   private final Outlet<ByteString> out = Outlet.create("out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final RingoClient client;
@@ -42,8 +50,17 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   private final Value value;
   private final ByteRange range;
   private final boolean isBuffered;
+  private final LocalDownload.Factory files;
+  private final Supplier<Optional<DirectPieces>> connection;
 
-  private BlobDownload(GatewayContext context, Value value, ByteRange range, boolean isBuffered) {
+  private BlobDownload(
+      GatewayContext context,
+      Value value,
+      ByteRange range,
+      boolean isBuffered,
+      Supplier<Optional<DirectPieces>> connection) {
+    this.files = context.downloads();
+    this.connection = connection;
     this.isBuffered = isBuffered;
     this.client = context.client();
     this.budget = context.budgets().blocks();
@@ -54,13 +71,23 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
   /** Streams a value as a part of a reply, whose stages each buffer a piece. */
   public static Source<ByteString, NotUsed> of(GatewayContext context, Value value) {
-    return new BlobDownload(context, value, new ByteRange(0, value.length()), true).source();
+    return new BlobDownload(context, value, new ByteRange(0, value.length()), true, Optional::empty)
+        .source();
   }
 
   /** Streams a range of a value as a whole body. Fails as {@link RingoClient#stream} does. */
   public static Source<ByteString, NotUsed> of(
       GatewayContext context, Value value, ByteRange range) {
-    return new BlobDownload(context, value, range, false).source();
+    return of(context, value, range, Optional::empty);
+  }
+
+  /** Emits placeholders if the body has been given a connection by the time that it starts. */
+  static Source<ByteString, NotUsed> of(
+      GatewayContext context,
+      Value value,
+      ByteRange range,
+      Supplier<Optional<DirectPieces>> connection) {
+    return new BlobDownload(context, value, range, false, connection).source();
   }
 
   private Source<ByteString, NotUsed> source() {
@@ -77,9 +104,8 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     return new Logic();
   }
 
-  /** A stream of the blocks up to an offset, with the charge for them. */
-  private record Read(
-      SinkQueueWithCancel<ByteString> blocks, long end, Charge charge, Charge.Stall stall) {}
+  /** A read of the blocks up to an offset, with the charge for them. */
+  private record Read(long end, Charge charge, Charge.Stall stall) {}
 
   private final class Logic extends TimerGraphStageLogic implements OutHandler {
 
@@ -92,6 +118,13 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     /** Null between two reads. */
     private Read read;
 
+    /** Empty once this node's files have failed. */
+    private Optional<DirectPieces> direct = connection.get();
+
+    /** The source of the read. One of them is null. */
+    private LocalDownload local;
+
+    private SinkQueueWithCancel<ByteString> blocks;
     private ByteString unsent = ByteString.emptyByteString();
 
     Logic() {
@@ -105,16 +138,23 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
         return;
       }
       read.stall().end();
-      if (unsent.isEmpty()) {
+      if (local != null) {
+        local.poll().map(direct.orElseThrow()::add).ifPresentOrElse(this::send, this::readLocal);
+      } else if (unsent.isEmpty()) {
         fetch(read.charge());
       } else {
-        send();
+        ByteString piece = unsent.take(isBuffered ? StreamedReply.PIECE : StreamedReply.BODY_PIECE);
+        unsent = unsent.drop(piece.size());
+        // A slice that waits downstream would keep its whole block in memory.
+        send(isBuffered ? piece.compact() : piece);
       }
     }
 
     @Override
     public void onTimer(Object key) {
-      if (isAvailable(out)) {
+      if (key.equals(IDLE_FILE)) {
+        Optional.ofNullable(local).ifPresent(LocalDownload::closeFile);
+      } else if (isAvailable(out)) {
         onPull();
       }
     }
@@ -126,23 +166,53 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
       }
       long first = offset / BLOCK_BYTES;
       long end = Math.min(range.to(), (first + span) * BLOCK_BYTES);
-      long blocks = Math.min(MAX_BLOCKS_HELD, (end - 1) / BLOCK_BYTES - first + 1);
+      long held = Math.min(MAX_BLOCKS_HELD, (end - 1) / BLOCK_BYTES - first + 1);
       Charge charge = Charge.to(budget);
-      if (!charge.hold(blocks * BLOCK_BYTES)) {
+      if (!charge.hold(held * BLOCK_BYTES)) {
         span = 1;
         scheduleOnce(GRACE_PERIOD, GRACE_PERIOD);
         return false;
       }
+      read = new Read(end, charge, charge.reclaimable(() -> ifCurrent(charge, this::onReclaimed)));
+      if (direct.isPresent()) {
+        local = files.open(value);
+      } else {
+        openStream(Optional.empty());
+      }
+      return true;
+    }
+
+    private void openStream(Optional<Source<ByteString, NotUsed>> hedge) {
       long from = offset;
-      SinkQueueWithCancel<ByteString> queue =
-          Source.lazySource(() -> client.stream(value, from, end))
+      long end = read.end();
+      blocks =
+          hedge
+              .orElseGet(
+                  () ->
+                      Source.lazySource(() -> client.stream(value, from, end))
+                          .mapMaterializedValue(any -> NotUsed.getInstance()))
               .runWith(
                   Sink.<ByteString>queue().addAttributes(Attributes.inputBuffer(1, 1)),
                   subFusingMaterializer());
-      read =
-          new Read(
-              queue, end, charge, charge.reclaimable(() -> ifCurrent(charge, this::onReclaimed)));
-      return true;
+    }
+
+    private void readLocal() {
+      Charge charge = read.charge();
+      local
+          .read(offset, read.end())
+          .thenAccept(isRead -> ifCurrent(charge, () -> onLocalRead(isRead)));
+    }
+
+    private void onLocalRead(boolean isRead) {
+      if (!isRead) {
+        direct = Optional.empty();
+        openStream(local.hedge(offset, read.end()));
+        local.close();
+        local = null;
+      } else if (local.mayHaveFile()) {
+        scheduleOnce(IDLE_FILE, IDLE_FILE);
+      }
+      onPull();
     }
 
     /** Runs an action in this stage, unless the read with this charge has been closed by then. */
@@ -156,7 +226,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     }
 
     private void fetch(Charge charge) {
-      read.blocks()
+      blocks
           .pull()
           .whenCompleteAsync(
               (block, failure) -> ifCurrent(charge, () -> onBlock(block, failure)), Runnable::run);
@@ -174,12 +244,9 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
       }
     }
 
-    private void send() {
-      ByteString piece = unsent.take(isBuffered ? StreamedReply.PIECE : StreamedReply.BODY_PIECE);
-      unsent = unsent.drop(piece.size());
+    private void send(ByteString piece) {
       offset += piece.size();
-      // A slice that waits downstream would keep its whole block in memory.
-      push(out, isBuffered ? piece.compact() : piece);
+      push(out, piece);
       if (offset == range.to()) {
         completeStage();
       } else if (offset < read.end()) {
@@ -206,7 +273,10 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
       if (read != null) {
         read.stall().end();
         read.charge().close();
-        read.blocks().cancel();
+        Optional.ofNullable(local).ifPresent(LocalDownload::close);
+        Optional.ofNullable(blocks).ifPresent(SinkQueueWithCancel::cancel);
+        local = null;
+        blocks = null;
         read = null;
         unsent = ByteString.emptyByteString();
       }

@@ -13,6 +13,7 @@ import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.monitoring.CodingReports;
 import dev.ringo.monitoring.Quotas;
+import dev.ringo.request.object.LocalDownload;
 import dev.ringo.standby.Standbys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ public record GatewayContext(
     Standbys standbys,
     HostNames names,
     Budgets budgets,
+    LocalDownload.Factory downloads,
     FailedDownloads failedDownloads,
     Timeouts timeouts,
     BodyLimits bodies,
@@ -63,6 +65,7 @@ public record GatewayContext(
         standbys,
         names,
         others,
+        downloads,
         failedDownloads,
         timeouts,
         bodies,

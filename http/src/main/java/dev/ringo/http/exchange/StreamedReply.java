@@ -38,7 +38,16 @@ public final class StreamedReply {
 
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
+  private volatile Optional<DirectPieces> direct = Optional.empty();
+
   private StreamedReply() {}
+
+  /**
+   * Lets a large value be sent from direct buffers. The body must reach the connection unchanged.
+   */
+  public void sendThrough(DirectPieces ofConnection) {
+    direct = Optional.of(ofConnection);
+  }
 
   /** Completes when the last piece has been consumed or the client has disconnected. */
   public CompletionStage<Done> ended() {
@@ -46,11 +55,11 @@ public final class StreamedReply {
   }
 
   public static HttpResponse chunked(ContentType type, Source<ByteString, ?> pieces) {
-    return of(pieces, body -> HttpEntities.createChunked(type, body));
+    return new StreamedReply().of(pieces, body -> HttpEntities.createChunked(type, body));
   }
 
   public static HttpResponse ofLength(ContentType type, long length, Source<ByteString, ?> pieces) {
-    return of(pieces, body -> HttpEntities.create(type, length, body));
+    return new StreamedReply().of(pieces, body -> HttpEntities.create(type, length, body));
   }
 
   /** Returns a body, or a refusal if it exceeds {@link #PIECE} and the budget is exhausted. */
@@ -74,14 +83,14 @@ public final class StreamedReply {
       return inMemory(
           type, part, value.metadata().size() + value.length(), context.budgets().replies());
     }
+    StreamedReply reply = new StreamedReply();
     return context
         .failedDownloads()
         .probe(
-            ofLength(
-                type,
-                range.length(),
-                BlobDownload.of(context, value, range)
-                    .mapError(Throwable.class, StreamedReply::cutOff)),
+            reply.of(
+                BlobDownload.of(context, value, range, () -> reply.direct)
+                    .mapError(Throwable.class, StreamedReply::cutOff),
+                body -> HttpEntities.create(type, range.length(), body)),
             value,
             range,
             context);
@@ -120,15 +129,14 @@ public final class StreamedReply {
         .runWith(Sink.head(), materializer);
   }
 
-  private static HttpResponse of(
+  private HttpResponse of(
       Source<ByteString, ?> pieces, Function<Source<ByteString, NotUsed>, ResponseEntity> entity) {
-    StreamedReply reply = new StreamedReply();
     Source<ByteString, NotUsed> body =
         pieces.watchTermination(
             (nothing, done) -> {
-              done.whenComplete((end, failure) -> reply.ended.complete(Done.getInstance()));
+              done.whenComplete((end, failure) -> ended.complete(Done.getInstance()));
               return NotUsed.getInstance();
             });
-    return HttpResponse.create().addAttribute(ATTRIBUTE, reply).withEntity(entity.apply(body));
+    return HttpResponse.create().addAttribute(ATTRIBUTE, this).withEntity(entity.apply(body));
   }
 }

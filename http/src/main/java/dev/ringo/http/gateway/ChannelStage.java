@@ -20,6 +20,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 
 /**
@@ -166,7 +167,9 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     @Override
     public void onPush() {
       ByteString bytes = grab(in);
+      Optional<ByteBuf> direct = turns.directPieces.take(bytes);
       if (isClosed) {
+        direct.ifPresent(ByteBuf::release);
         lost += bytes.size();
         if (lost > MAX_BUFFERED_BYTES) {
           onTimer("closed");
@@ -175,8 +178,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
         }
         return;
       }
-      ByteBuf buffer = channel.alloc().ioBuffer(bytes.size());
-      bytes.getByteBuffers().forEach(buffer::writeBytes);
+      ByteBuf buffer = direct.orElseGet(() -> copyOf(bytes));
       int size = buffer.capacity() + PIECE_OVERHEAD;
       connection.addBuffered(size);
       turns.onOutput();
@@ -194,6 +196,12 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       if (channel.isWritable()) {
         pullNext();
       }
+    }
+
+    private ByteBuf copyOf(ByteString bytes) {
+      ByteBuf buffer = channel.alloc().ioBuffer(bytes.size());
+      bytes.getByteBuffers().forEach(buffer::writeBytes);
+      return buffer;
     }
 
     private void pullNext() {
@@ -237,6 +245,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     @Override
     public void postStop() {
       discard();
+      turns.directPieces.close();
       connection.stop();
       if (!isLast) {
         channel.eventLoop().execute(() -> reset(channel));

@@ -147,8 +147,11 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
         last = true;
       }
       turns.onOutput();
-      push(out, Replies.sandboxed(last ? Replies.closing(response) : response));
       Optional<StreamedReply> stream = response.getAttribute(StreamedReply.ATTRIBUTE);
+      if (response.entity().isDefault()) {
+        stream.ifPresent(it -> it.sendThrough(turns.directPieces));
+      }
+      push(out, Replies.sandboxed(last ? Replies.closing(response) : response));
       streaming = stream.isPresent();
       if (streaming) {
         stream.get().ended().runAfterBoth(AccessRecord.errorOf(response), streamed);

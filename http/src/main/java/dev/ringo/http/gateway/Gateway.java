@@ -180,6 +180,7 @@ public final class Gateway {
             services.standbys(),
             names,
             settings.budgets(),
+            services.downloads(),
             new FailedDownloads(services.reads()::mayLackFragments),
             settings.timeouts(),
             settings.bodies(),

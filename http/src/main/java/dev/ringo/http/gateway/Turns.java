@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.http.exchange.DirectPieces;
 import java.util.Optional;
 
 /**
@@ -7,6 +8,8 @@ import java.util.Optional;
  * one reply in memory at a time. Not thread-safe: the stages are fused.
  */
 final class Turns {
+
+  final DirectPieces directPieces = new DirectPieces();
 
   private RawHead head;
   private Optional<Framing.Fault> fault = Optional.empty();

@@ -111,6 +111,24 @@ public final class LookupServer {
             });
   }
 
+  /** Returns the chunks that the index covers at the moment, without I/O. */
+  public Coverage coverageOf(DomainName domain) {
+    try (SealedKeyIndex.View view = index.open(domain)) {
+      return new Coverage(view.version(), view.chunks());
+    }
+  }
+
+  /** Runs a query on the caller's thread, and blocks on a node with a disk. */
+  public Answers executeNow(DomainName domain, Query query) {
+    try (SealedKeyIndex.View view = index.open(domain)) {
+      Result result =
+          catalog.isDeleted(domain)
+              ? new LookupReply.Refused()
+              : resultOf(query, new IndexedDomain(view, replicas.apply(domain), erased));
+      return new Answers(new Coverage(view.version(), view.chunks()), List.of(result));
+    }
+  }
+
   private static Result resultOf(Query query, IndexedDomain domain) {
     try {
       return query.execute(domain);

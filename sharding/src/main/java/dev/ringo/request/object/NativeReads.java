@@ -136,7 +136,7 @@ public record NativeReads(
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
     return value
         .multipart()
-        .map(parts -> objects.parts(parts).stream(from, to))
+        .map(parts -> objects.parts(parts).stream(from, to, false))
         .orElseGet(() -> reads.stream(value, from, to));
   }
 

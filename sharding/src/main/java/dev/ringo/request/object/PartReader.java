@@ -35,6 +35,17 @@ public final class PartReader {
   /** The next part is looked up while one is streamed. */
   private static final int LOOKAHEAD = 2;
 
+  /** The bytes of a value without parts, from one offset, inclusive, to another, exclusive. */
+  record Slice(Value value, long from, long to) {
+    /** Returns what a part has of a range of its object. */
+    private static Slice of(PartList.Item item, Value part, long from, long to) {
+      return new Slice(
+          part, Math.max(0, from - item.offset()), Math.min(to, item.end()) - item.offset());
+    }
+  }
+
+  private record Part(PartList parts, PartList.Item item, Value value) {}
+
   private final Reads reads;
   private final ClusterView view;
   private final ObjectLog log;
@@ -42,6 +53,9 @@ public final class PartReader {
 
   /** The entry ids of the parts by their origins; null until a lookup by origin has failed. */
   private CompletionStage<Map<EntryId, EntryId>> currentIds;
+
+  /** The part of the last {@link #firstSlice}; null before the first. */
+  private CompletionStage<Part> current;
 
   PartReader(Reads reads, ClusterView view, ObjectLog objects, Value.Multipart object) {
     this.reads = reads;
@@ -68,20 +82,27 @@ public final class PartReader {
   }
 
   /** Streams the object from one byte offset, inclusive, to another, exclusive. */
-  Source<ByteString, NotUsed> stream(long from, long to) {
+  Source<ByteString, NotUsed> stream(long from, long to, boolean isOwnLate) {
     return Source.lazyCompletionStage(this::list)
         .mapConcat(parts -> parts.between(from, to))
-        .mapAsync(
-            LOOKAHEAD,
-            item ->
-                find(item)
-                    .thenApply(
-                        part ->
-                            reads.stream(
-                                part,
-                                Math.max(0, from - item.offset()),
-                                Math.min(to, item.end()) - item.offset())))
-        .flatMapConcat(bytes -> bytes);
+        .mapAsync(LOOKAHEAD, item -> find(item).thenApply(part -> Slice.of(item, part, from, to)))
+        .flatMapConcat(it -> reads.stream(it.value(), it.from(), it.to(), isOwnLate));
+  }
+
+  /** Returns the first part between two offsets. Looks each part up once if the offsets grow. */
+  synchronized CompletionStage<Slice> firstSlice(long from, long to) {
+    if (current == null) {
+      current = list().thenCompose(parts -> partAt(parts, from));
+    }
+    current =
+        current.thenCompose(
+            it -> from < it.item().end() ? completedFuture(it) : partAt(it.parts(), from));
+    return current.thenApply(it -> Slice.of(it.item(), it.value(), from, to));
+  }
+
+  private CompletionStage<Part> partAt(PartList parts, long offset) {
+    PartList.Item item = parts.between(offset, offset + 1).get(0);
+    return find(item).thenApply(value -> new Part(parts, item, value));
   }
 
   private CompletionStage<Value> find(PartList.Item item) {

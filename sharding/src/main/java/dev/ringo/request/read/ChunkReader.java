@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -71,6 +72,7 @@ public final class ChunkReader {
   private final NodeRpc rpc;
   private final DiskQueue disk;
   private final LongAdder count = new LongAdder();
+  private final LongAdder localGets = new LongAdder();
 
   public ChunkReader(
       ActorSystem<?> system,
@@ -88,12 +90,17 @@ public final class ChunkReader {
     this.rpc = rpc;
     Executor blocking =
         system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    this.disk = new DiskQueue(system, local.areInMemory() ? Runnable::run : blocking);
+    this.disk = new DiskQueue(system, local.areInMemory() ? Runnable::run : blocking, rpc.hedges());
   }
 
   /** Returns the number of reads so far. */
   long count() {
     return count.sum();
+  }
+
+  /** Returns the number of gets that {@link #readOwnThen} has answered. */
+  long localGets() {
+    return localGets.sum();
   }
 
   boolean isStalled() {
@@ -118,20 +125,16 @@ public final class ChunkReader {
             .thenCompose(
                 read -> read instanceof ChunkRead.Failed ? ask(request, isSealed, budget) : first)
             .toCompletableFuture();
-    rpc.hedges().ifLate(outcome, () -> hedge(pending(request, isSealed, budget), outcome));
+    rpc.hedges()
+        .ifLate(outcome, budget.isLate(), () -> hedge(pending(request, isSealed, budget), outcome));
     return outcome;
   }
 
   /** Reads up to the owner's commit index: here if possible, and otherwise on the owner's node. */
   private CompletionStage<ChunkRead> readConfirmed(ReadRequest request, ReplyBudget budget) {
     ChunkId chunk = request.chunk();
-    GetBatcher.Key batcher = new GetBatcher.Key(chunk, request.mode(), ownReplica(chunk).isEmpty());
-    return requests
-        .add(
-            batcher,
-            messenger -> new GetBatcher(batcher, messenger),
-            new KeyRead<Optional<GetBatcher.Confirmed>>(
-                request.selection().key(), budget.deadlineNanos()))
+    return confirm(
+            new GetBatcher.Key(chunk, request.mode(), ownReplica(chunk).isEmpty()), request, budget)
         .thenCompose(
             confirmed -> {
               Optional<ReadReply> reply = confirmed.flatMap(GetBatcher.Confirmed::reply);
@@ -140,6 +143,58 @@ public final class ChunkReader {
                   : readOwn(
                       () -> confirmed.flatMap(it -> extentOf(chunk, it.log())), request, budget);
             });
+  }
+
+  private CompletionStage<Optional<GetBatcher.Confirmed>> confirm(
+      GetBatcher.Key batcher, ReadRequest request, ReplyBudget budget) {
+    return requests.add(
+        batcher,
+        messenger -> new GetBatcher(batcher, messenger),
+        new KeyRead<Optional<GetBatcher.Confirmed>>(
+            request.selection().key(), budget.deadlineNanos()));
+  }
+
+  /** Whether this node's replica of the open chunk may answer a get, once that is confirmed. */
+  boolean mayReadOwn(ReadRequest open) {
+    return open.isInitialGet()
+        && !open.allowsAnyReplica()
+        && !view.isInMinority()
+        && !chunks.isExpired(open.domain(), open.number())
+        && ownReplica(open.chunk()).isPresent();
+  }
+
+  /**
+   * Confirms the commit index of the open chunk. Then reads this node's replica up to it, and
+   * continues on the same thread. The result is empty if any of that fails or times out.
+   *
+   * @param rest may block
+   * @param hedge runs if the disk is late
+   */
+  <T> CompletionStage<Optional<T>> readOwnThen(
+      ReadRequest open,
+      ReplyBudget budget,
+      Function<ChunkRead.Result, Optional<T>> rest,
+      Runnable hedge) {
+    ChunkId chunk = open.chunk();
+    Function<OwnedLog, Optional<T>> step =
+        log -> {
+          ChunkRead read =
+              extentOf(chunk, log).map(it -> execute(it, open, budget)).orElse(UNANSWERED);
+          Optional<T> found =
+              read instanceof ChunkRead.Result result ? rest.apply(result) : Optional.empty();
+          if (found.isPresent()) {
+            count.increment();
+            localGets.increment();
+          }
+          return found;
+        };
+    return confirm(new GetBatcher.Key(chunk, open.mode(), false), open, budget)
+        .thenCompose(
+            confirmed ->
+                confirmed.isEmpty() || disk.isStalled()
+                    ? completedFuture(Optional.empty())
+                    : disk.runHedged(
+                        () -> step.apply(confirmed.get().log()), Optional.empty(), hedge));
   }
 
   private Optional<Extent> extentOf(ChunkId chunk, OwnedLog log) {

@@ -8,6 +8,7 @@ import dev.ringo.lookup.ChunkAssignment;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.IncompleteChunks;
+import dev.ringo.lookup.NodeHits;
 import dev.ringo.lookup.ValueMerge;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -59,7 +61,7 @@ public record Locator(
 
   /** A page of a key's values, among the entries up to an index of the newest chunk. */
   public record Located(ValuePage<Value> page, long chunk, long index) {
-    private static Located of(ReadRequest request, ChunkRead.Result result) {
+    static Located of(ReadRequest request, ChunkRead.Result result) {
       ChunkRead.Values read = (ChunkRead.Values) result;
       ValuePage<Value> page =
           ValuePage.ofOpenChunk(
@@ -67,7 +69,7 @@ public record Locator(
       return new Located(page, request.number(), read.upTo());
     }
 
-    private Located with(ValuePage<Value> other) {
+    Located with(ValuePage<Value> other) {
       return new Located(other, chunk, index);
     }
   }
@@ -106,6 +108,15 @@ public record Locator(
 
   /** Returns the first page of a get. It is empty only if no value was found. */
   CompletionStage<Located> values(ReadRequest get, ReplyBudget budget) {
+    LocalGet local = new LocalGet(this, get.ofChunk(chunks.of(get.domain()) - 1), budget);
+    return local.isPossible() ? local.run() : valuesInCluster(get, budget);
+  }
+
+  /** Like {@link #values}, from whichever nodes have the chunks. */
+  CompletionStage<Located> valuesInCluster(ReadRequest get, ReplyBudget budget) {
+    if (!budget.growTo(Gets.FIRST_BYTES)) {
+      return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
+    }
     boolean isIndexed = !chunks.isUnindexed(get.domain());
     boolean isBackward = get.mode() == Mode.NEWEST;
     // The newest value needs the sealed chunks only if the open one has none.
@@ -117,17 +128,20 @@ public record Locator(
                 Located::of,
                 (earlier, later) -> later.with(earlier.page().followedBy(later.page())));
     return readFrom(0, chunks.of(get.domain()), get, parts, budget)
+        .thenCompose(found -> firstValues(found, get, budget))
         .thenCompose(
-            found -> {
-              CompletionStage<ValuePage<Value>> first =
-                  get.mode() == Mode.ALL && found.page().endsInOpenChunk()
-                      ? extend(found.page(), get, budget)
-                      : fill(found.page(), get, budget);
-              return (isBackward && isIndexed && found.chunk() > 0
-                      ? first.thenCompose(page -> orBefore(found.chunk(), page, get, budget))
-                      : first)
-                  .thenApply(found::with);
-            });
+            found ->
+                isBackward && isIndexed && found.chunk() > 0
+                    ? orBefore(found.chunk(), found.page(), get, budget).thenApply(found::with)
+                    : completedFuture(found));
+  }
+
+  /** Continues a get whose first replies were too small for its first values. */
+  CompletionStage<Located> firstValues(Located found, ReadRequest get, ReplyBudget budget) {
+    return (get.mode() == Mode.ALL && found.page().endsInOpenChunk()
+            ? extend(found.page(), get, budget)
+            : fill(found.page(), get, budget))
+        .thenApply(found::with);
   }
 
   /** Adds one more reply, because callers reserve much more memory for a get of several pages. */
@@ -182,11 +196,16 @@ public record Locator(
             range,
             live ->
                 new LookupRequest.Values(get.selection().key(), get.selection().times(), search),
-            result -> ((LookupReply.Hits) result).decode(part -> decode(get, part, budget)),
-            budget.deadlineNanos())
+            result -> decode(get, result, budget),
+            budget.deadlineNanos(),
+            budget.isLate())
         .thenCompose(
             replies ->
                 complete(new ValueMerge<>(search, replies, Locator::sizeOf), get, range, budget));
+  }
+
+  NodeHits<Value> decode(ReadRequest get, LookupReply.Result hits, ReplyBudget budget) {
+    return ((LookupReply.Hits) hits).decode(part -> decode(get, part, budget));
   }
 
   /** Charges an oversized value from this node at once, because the other nodes may be slow. */
@@ -199,7 +218,7 @@ public record Locator(
         get.ofChunk(part.chunk()), part.entries(), chunks.erasedIn(get.domain()));
   }
 
-  private static long sizeOf(Value value) {
+  static long sizeOf(Value value) {
     return Frame.OVERHEAD + (value.isInline() ? value.length() : 0) + value.metadata().size();
   }
 
@@ -260,7 +279,8 @@ public record Locator(
                     request.selection(), live.bounds(), request.maxEntries(), request.maxBytes()),
             result ->
                 ChunkRead.decode(request, ((LookupReply.Keys) result).toReply(), false, isErased),
-            budget.deadlineNanos())
+            budget.deadlineNanos(),
+            false)
         .thenCompose(
             replies -> {
               ChunkAssignment assignment = replies.assignment();
@@ -328,7 +348,8 @@ public record Locator(
             range,
             live -> new LookupRequest.Chunks(key, range),
             result -> ((LookupReply.Hits) result).decode(part -> List.of(part.chunk())),
-            deadlineNanos)
+            deadlineNanos,
+            false)
         .thenComposeAsync(
             replies -> {
               checkDeadline(deadlineNanos);

@@ -1,13 +1,13 @@
 package dev.ringo.request.read;
 
-import akka.actor.Cancellable;
-import akka.actor.typed.ActorSystem;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.lookup.Candidates;
+import dev.ringo.lookup.ChunkAssignment;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
+import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.LookupRound.Replies;
@@ -70,7 +70,6 @@ public final class NodeLookups {
     }
   }
 
-  private final ActorSystem<?> system;
   private final NodeRpc rpc;
   private final LookupServer server;
   private final ClusterView view;
@@ -91,13 +90,12 @@ public final class NodeLookups {
   private final LongAdder overdue = new LongAdder();
 
   public NodeLookups(
-      ActorSystem<?> system,
       ClusterView view,
       NodeRpc rpc,
       RequestSender requests,
       LookupServer server,
       KnownChunks chunks) {
-    this.system = system;
+
     this.rpc = rpc;
     this.server = server;
     this.chunks = chunks;
@@ -121,13 +119,15 @@ public final class NodeLookups {
    *
    * @param query creates the query, given the domain's live sealed chunks
    * @param decoder converts a result; throws {@link DamagedEntryException} if it is corrupted
+   * @param isLate whether to hedge at once
    */
   <R> CompletionStage<Replies<R>> ask(
       DomainName domain,
       ChunkRange range,
       Function<ChunkSet, LookupRequest.Query> query,
       Function<LookupReply.Result, R> decoder,
-      long deadlineNanos) {
+      long deadlineNanos,
+      boolean isLate) {
     CachedDomain cached = domains.get(domain, name -> new CachedDomain());
     ChunkSet live = cached.live(chunks.policy(domain), range.last() + 1);
     LookupRequest.Query message = query.apply(live);
@@ -138,8 +138,36 @@ public final class NodeLookups {
             decoder,
             limited(OVERDUE_AFTER, deadlineNanos, 4));
     exchange.step(() -> {});
-    rpc.hedges().ifLate(exchange.outcome, () -> exchange.step(exchange.round::onLate));
+    rpc.hedges().ifLate(exchange.outcome, isLate, () -> exchange.step(exchange.round::onLate));
     return exchange.outcome;
+  }
+
+  /** Whether this node's index covers all live chunks in a range, and has not been slow. */
+  boolean isCoveredHere(DomainName domain, ChunkRange range) {
+    Long avoidedUntil = slowUntil.get(self.orElseThrow());
+    return (avoidedUntil == null || System.nanoTime() - avoidedUntil >= 0)
+        && assignToSelf(domain, range, server.coverageOf(domain)).isPresent();
+  }
+
+  /** Like {@link #ask}, but blocks, and is empty unless this node's index covers the range. */
+  <R> Optional<Replies<R>> askOwn(
+      DomainName domain,
+      ChunkRange range,
+      LookupRequest.Query query,
+      Function<LookupReply.Result, R> decoder) {
+    LookupServer.Answers answers = server.executeNow(domain, query.local());
+    LookupReply.Result result = answers.results().get(0);
+    return assignToSelf(domain, range, answers.coverage())
+        .filter(any -> !(result instanceof LookupReply.Refused))
+        .map(all -> new Replies<>(Map.of(self.orElseThrow(), decoder.apply(result)), all));
+  }
+
+  private Optional<ChunkAssignment> assignToSelf(
+      DomainName domain, ChunkRange range, Coverage own) {
+    CachedDomain cached = domains.get(domain, name -> new CachedDomain());
+    ChunkSet live = cached.live(chunks.policy(domain), range.last() + 1);
+    return Optional.of(cached.coverages.assign(live, Map.of(self.orElseThrow(), own)))
+        .filter(it -> !it.uncovered().intersects(range));
   }
 
   /** Limits a wait to a fraction of the remaining time, which leaves time for the fallback. */
@@ -177,8 +205,9 @@ public final class NodeLookups {
               .execute(domain, List.of(query.local()))
               .thenApply(answers -> new Answer(answers.coverage(), answers.results().get(0)))
               .toCompletableFuture();
-      unlessDone(
-          answer, Duration.ofNanos(waitNanos), () -> answer.complete(LookupBatcher.NO_ANSWER));
+      rpc.hedges()
+          .unlessDone(
+              answer, Duration.ofNanos(waitNanos), () -> answer.complete(LookupBatcher.NO_ANSWER));
       return answer;
     }
     sent.increment();
@@ -188,14 +217,6 @@ public final class NodeLookups {
         batcher,
         messenger -> new LookupBatcher(batcher, messenger),
         new LookupBatcher.Lookup(query, coverages, System.nanoTime() + waitNanos));
-  }
-
-  /** Runs an action after a delay, unless a stage completes first. */
-  private void unlessDone(CompletionStage<?> stage, Duration delay, Runnable action) {
-    if (!stage.toCompletableFuture().isDone()) {
-      Cancellable timer = system.scheduler().scheduleOnce(delay, action, system.executionContext());
-      stage.whenComplete((result, failure) -> timer.cancel());
-    }
   }
 
   /** Drives one round with the events of its replies and timers, which come from any thread. */
@@ -238,7 +259,8 @@ public final class NodeLookups {
       CompletionStage<Answer> reply =
           sender.apply(node).exceptionally(aborted -> LookupBatcher.NO_ANSWER);
       reply.thenAccept(answer -> step(() -> onAnswer(node, answer)));
-      unlessDone(reply, overdueAfter, () -> step(() -> onOverdue(node)));
+      rpc.hedges()
+          .unlessDone(reply.toCompletableFuture(), overdueAfter, () -> step(() -> onOverdue(node)));
     }
 
     private void onAnswer(NodeId node, Answer answer) {

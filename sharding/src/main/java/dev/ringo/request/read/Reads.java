@@ -7,6 +7,7 @@ import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -29,6 +30,7 @@ import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.blob.BlobNodes;
 import dev.ringo.replica.blob.BlobReader;
+import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;
@@ -43,12 +45,12 @@ import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -80,10 +82,15 @@ public final class Reads {
    * @param remoteLookups queries sent to the indexes of other nodes
    * @param overdueLookups queries whose reply was so late that other nodes were tried
    * @param chunkReads reads of one chunk, open or sealed
+   * @param localGets gets that this node has answered in one step
    * @param isStalled whether a read of this node's disk is overdue
    */
   public record Stats(
-      long remoteLookups, long overdueLookups, long chunkReads, boolean isStalled) {}
+      long remoteLookups,
+      long overdueLookups,
+      long chunkReads,
+      long localGets,
+      boolean isStalled) {}
 
   /** Maximum bytes that one get needs: the largest inline value, its key and its frames. */
   private final int maxBytesPerGet;
@@ -201,7 +208,7 @@ public final class Reads {
       DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return read(
         requests.checkRead(key).or(() -> chunks.checkIsDomain(domain)),
-        Gets.FIRST_BYTES,
+        0,
         options,
         ValuesResult.Failed::new,
         budget -> gets.get(ReadRequest.ofKey(domain, key, mode, options), budget),
@@ -230,9 +237,7 @@ public final class Reads {
       DomainName internalName, byte[] key, GetOptions within) {
     ReplyBudget budget =
         new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, within.timeout());
-    if (!budget.growTo(Gets.FIRST_BYTES)) {
-      return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
-    }
+
     return completedFuture(ReadRequest.ofKey(internalName, key, Mode.FIRST, within))
         .thenCompose(get -> gets.probe(get, budget))
         .whenComplete((outcome, error) -> budget.release());
@@ -302,7 +307,7 @@ public final class Reads {
     ReplyBudget budget =
         new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, options.timeout());
     Optional<Failure> failure =
-        rejection.isPresent() || budget.growTo(firstBytes)
+        rejection.isPresent() || firstBytes == 0 || budget.growTo(firstBytes)
             ? rejection
             : Optional.of(RequestSender.BUSY);
     Supplier<CompletionStage<T>> read =
@@ -324,7 +329,11 @@ public final class Reads {
 
   /** Streams a range of bytes of a value that has no parts. */
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
+    return stream(value, from, to, false);
+  }
 
+  /** With {@code isOwnLate}, asks this node only after the other replicas. */
+  public Source<ByteString, NotUsed> stream(Value value, long from, long to, boolean isOwnLate) {
     return value
         .blobLocation()
         .map(
@@ -332,7 +341,7 @@ public final class Reads {
                 valueReader.stream(
                         location.chunk(),
                         location.value(),
-                        holders(location.chunk()),
+                        holders(location.chunk(), isOwnLate),
                         node -> ownInSync(location.chunk()).equals(Optional.of(node)),
                         from,
                         to)
@@ -374,6 +383,20 @@ public final class Reads {
         .orElseGet(() -> value.blobLocation().flatMap(it -> shortageOf(it.chunk())).isPresent());
   }
 
+  /** Returns the file in which this node should have a whole blob, unless it is slow. */
+  public Optional<Path> ownFileOf(Value value) {
+    return value
+        .blobLocation()
+        .filter(it -> ownInSync(it.chunk()).filter(view.membership()::isResponsive).isPresent())
+        .flatMap(
+            it ->
+                local
+                    .blobs()
+                    .map(LocalBlobs::files)
+                    .filter(files -> files.layoutOf(it.chunk(), it.value()) instanceof BlobRef)
+                    .map(files -> files.fileOf(it.chunk(), it.value().name())));
+  }
+
   /** Returns this node if its replica must have all blobs. One that catches up is not damaged. */
   private Optional<NodeId> ownInSync(ChunkId chunk) {
     Optional<ChunkState> state = catalog.states().find(chunk);
@@ -385,7 +408,7 @@ public final class Reads {
   }
 
   /** Returns this node if it is in sync, and then the reachable in-sync ones in random order. */
-  private List<NodeId> holders(ChunkId chunk) {
+  private List<NodeId> holders(ChunkId chunk, boolean isOwnLate) {
 
     List<NodeId> nodes = new ArrayList<>();
     catalog
@@ -394,7 +417,12 @@ public final class Reads {
         .ifPresent(state -> state.inSync().forEach(it -> nodes.add(it.node())));
     nodes.retainAll(view.membership().reachable());
     Collections.shuffle(nodes, ThreadLocalRandom.current());
-    ownInSync(chunk).ifPresent(own -> nodes.add(0, own));
+    ownInSync(chunk)
+        .ifPresent(
+            own -> {
+              nodes.remove(own);
+              nodes.add(isOwnLate ? nodes.size() : 0, own);
+            });
     return nodes;
   }
 
@@ -461,6 +489,7 @@ public final class Reads {
         locator.nodes().sent(),
         locator.nodes().overdue(),
         locator.reader().count(),
+        locator.reader().localGets(),
         locator.reader().isStalled());
   }
 }

@@ -30,6 +30,7 @@ public final class ReplyBudget {
   private final long deadlineNanos;
   private long bytes;
   private boolean isReleased;
+  private volatile boolean isLate;
 
   /**
    * Creates an empty share.
@@ -51,6 +52,15 @@ public final class ReplyBudget {
 
   public long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  /** Records that the get has been granted a hedge, so that its reads do not wait for one. */
+  void markLate() {
+    isLate = true;
+  }
+
+  boolean isLate() {
+    return isLate;
   }
 
   /**

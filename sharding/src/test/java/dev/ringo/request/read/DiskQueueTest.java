@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.throttle.HedgeBudget;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.AutoClose;
@@ -17,7 +18,7 @@ final class DiskQueueTest {
   @Test
   void aHangingDiskIsAvoidedUntilItAnswers() throws Exception {
     Queue<Runnable> disk = new ArrayDeque<>();
-    DiskQueue reads = new DiskQueue(testKit.system(), disk::add);
+    DiskQueue reads = new DiskQueue(testKit.system(), disk::add, new HedgeBudget(testKit.system()));
 
     assertThat(LocalCluster.await(reads.runOrElse(() -> "late", "fallback"))).isEqualTo("fallback");
     assertThat(reads.isStalled()).isTrue();

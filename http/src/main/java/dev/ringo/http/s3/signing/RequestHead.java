@@ -12,7 +12,6 @@ import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,9 +152,16 @@ public record RequestHead(
   /** Returns the longest of the names that the host equals or is a subdomain of. */
   public Optional<String> endpoint(List<String> names) {
     String host = hostName();
-    return names.stream()
-        .filter(name -> host.equals(name) || host.endsWith("." + name))
-        .max(Comparator.comparingInt(String::length));
+    String longest = null;
+    for (String name : names) {
+      int start = host.length() - name.length();
+      if (host.endsWith(name)
+          && (start == 0 || host.charAt(start - 1) == '.')
+          && (longest == null || name.length() > longest.length())) {
+        longest = name;
+      }
+    }
+    return Optional.ofNullable(longest);
   }
 
   /**
@@ -185,9 +191,10 @@ public record RequestHead(
   public Map<String, String> bodyHeaders() {
     Map<String, String> all = effectiveHeaders();
     // Some SDKs move this header into a presigned URL too.
-    Stream.of("Content-MD5", "content-md5")
-        .filter(parameters::containsKey)
-        .forEach(name -> all.putIfAbsent("content-md5", parameters.get(name)));
+    String md5 = parameters.getOrDefault("Content-MD5", parameters.get("content-md5"));
+    if (md5 != null) {
+      all.putIfAbsent("content-md5", md5);
+    }
     String crc32 = ChecksumAlgorithm.CRC32.header();
     if (!headers.containsKey(crc32) && all.remove(crc32, "AAAAAA==")) {
       all.remove("x-amz-sdk-checksum-algorithm");
@@ -197,16 +204,15 @@ public record RequestHead(
 
   /** Returns the bucket that the host names, as a subdomain of an endpoint. */
   Optional<String> bucketInHost(List<String> endpoints) {
-    String host = hostName();
-    return endpoint(endpoints)
-        .map(name -> host.length() - name.length() - 1)
-        .filter(end -> end > 0)
-        .map(end -> host.substring(0, end));
+    Optional<String> endpoint = endpoint(endpoints);
+    int end = endpoint.isEmpty() ? 0 : hostName().length() - endpoint.get().length() - 1;
+    return end > 0 ? Optional.of(hostName().substring(0, end)) : Optional.empty();
   }
 
   /** Returns the bucket in either addressing style; an empty string for the service. */
   public String bucket(List<String> endpoints) {
-    return bucketInHost(endpoints).orElseGet(() -> path.substring(1).split("/", 2)[0]);
+    int slash = path.indexOf('/', 1);
+    return bucketInHost(endpoints).orElse(path.substring(1, slash < 0 ? path.length() : slash));
   }
 
   /** Returns the key; an empty string for a bucket or the service. */

@@ -11,7 +11,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +44,7 @@ public final class SignatureV4 implements Signature {
   private final String keyId;
   private final String scope;
   private final String signedHeaders;
+  private final String[] signedNames;
   private final String signature;
   private final String payloadHash;
   private final Instant time;
@@ -55,6 +55,7 @@ public final class SignatureV4 implements Signature {
     this.head = head;
     this.isPresigned = isPresigned;
     signedHeaders = required(fields, "X-Amz-SignedHeaders");
+    signedNames = signedHeaders.split(";", -1);
     signature = required(fields, SIGNATURE);
     payloadHash =
         isPresigned
@@ -64,10 +65,10 @@ public final class SignatureV4 implements Signature {
                     () ->
                         S3Error.INVALID_REQUEST.exception(
                             "The header " + PAYLOAD_HASH + " is required."));
-    time =
-        parseTime(
-            isPresigned ? Optional.of(required(fields, "X-Amz-Date")) : head.header("x-amz-date"));
-    timestamp = HeaderDates.TIMESTAMP.format(time);
+    Optional<String> amzDate =
+        isPresigned ? Optional.of(required(fields, "X-Amz-Date")) : head.header("x-amz-date");
+    time = parseTime(amzDate);
+    timestamp = amzDate.isPresent() ? amzDate.get() : HeaderDates.TIMESTAMP.format(time);
     String credential = required(fields, "X-Amz-Credential");
     int region = credential.lastIndexOf('/', credential.length() - SCOPE_END.length() - 1);
     int day = credential.lastIndexOf('/', region - 1);
@@ -164,7 +165,7 @@ public final class SignatureV4 implements Signature {
   private Instant parseTime(Optional<String> amzDate) {
     try {
       return amzDate.isPresent()
-          ? HeaderDates.TIMESTAMP.parse(amzDate.get(), Instant::from)
+          ? HeaderDates.parseTimestamp(amzDate.get())
           : HeaderDates.parse(head.header("date").orElse(""));
     } catch (DateTimeParseException e) {
       throw S3Error.ACCESS_DENIED.exception("A signed request needs a valid X-Amz-Date or Date.");
@@ -173,10 +174,9 @@ public final class SignatureV4 implements Signature {
 
   /** Keeps the holder of a presigned URL from adding a header, such as the source of a copy. */
   private void checkSignedHeaders() {
-    List<String> names = Arrays.asList(signedHeaders.split(";", -1));
-    Set<String> signed = new HashSet<>(names);
+    Set<String> signed = new HashSet<>(Arrays.asList(signedNames));
     // Repeated names could inflate the canonical request to gigabytes.
-    if (!signed.contains("host") || signed.size() < names.size()) {
+    if (!signed.contains("host") || signed.size() < signedNames.length) {
       throw malformed("The signed headers must include host, and must be distinct.");
     }
     for (String name : head.headers().keySet()) {
@@ -246,7 +246,7 @@ public final class SignatureV4 implements Signature {
     return new SignatureChain(new SigningKey(secret, timestamp, scope), signature);
   }
 
-  private String canonicalHash(String path, boolean sortsValues) {
+  private String canonicalQuery(boolean sortsValues) {
     Map<String, String> sorted = new TreeMap<>();
     head.parameters().forEach((name, value) -> sorted.put(encode(name), encode(value)));
     sorted.remove(SIGNATURE);
@@ -261,21 +261,26 @@ public final class SignatureV4 implements Signature {
         });
     StringJoiner query = new StringJoiner("&");
     sorted.forEach((name, value) -> query.add(name + "=" + value));
-    StringBuilder headers = new StringBuilder();
-    for (String name : signedHeaders.split(";", -1)) {
+    return query.toString();
+  }
+
+  private String canonicalHash(String path, boolean sortsValues) {
+    String query = head.parameters().isEmpty() ? "" : canonicalQuery(sortsValues);
+    StringBuilder request = new StringBuilder(512);
+    request.append(head.method()).append('\n').append(path).append('\n').append(query).append('\n');
+    for (String name : signedNames) {
       // A proxy replaces this header by a length if it has the whole body.
       String absent = name.equals("transfer-encoding") ? "chunked" : "";
       String value = head.headers().getOrDefault(name, absent);
       boolean isCanonical = !value.contains("  ") && value.indexOf('\t') < 0;
-      headers
+      request
           .append(name)
           .append(':')
           .append(isCanonical ? value : BLANKS.matcher(value).replaceAll(" "))
           .append('\n');
     }
-    return SigningKey.hash(
-        String.join(
-            "\n", head.method(), path, query.toString(), headers, signedHeaders, payloadHash));
+    request.append('\n').append(signedHeaders).append('\n').append(payloadHash);
+    return SigningKey.hash(request.toString());
   }
 
   static String encode(String text) {
