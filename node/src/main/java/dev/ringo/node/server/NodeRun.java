@@ -140,6 +140,7 @@ final class NodeRun {
     processState.encryption =
         TlsBootstrap.prepare(config, options.address(), mayFormCluster, invitation);
     GracefulShutdown stop = GracefulShutdown.install(config.getDuration("ringo.node.stop-timeout"));
+    IdleHeap.watch();
     if (untilStdinEnds) {
       stop.stopAtEndOf(System.in);
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.TypeConversionException;
       "Starts a node and runs until it is stopped. When it is ready, it prints this line, and its S3 endpoint:",
       "  ready node=<HEX32> cluster=<host:port> http=<url>",
       "RINGO_ACCESS_KEY and RINGO_SECRET_KEY name an administrator, and RINGO_BUCKETS lists buckets to create.",
-      "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g."
+      "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g. RINGO_CORES=shared suits several nodes on few cores."
     },
     footer = {
       "  ringo start",

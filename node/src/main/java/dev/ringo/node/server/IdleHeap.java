@@ -1,0 +1,61 @@
+package dev.ringo.node.server;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.function.LongSupplier;
+
+/**
+ * Returns the heap that an idle node no longer needs to the system. The serial collector does that
+ * only in a full collection, and unlike G1 has no periodic one. Not thread-safe.
+ */
+final class IdleHeap extends TimerTask {
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  /** The name of the serial collector's bean for the young generation. */
+  private static final String YOUNG_COLLECTOR = "Copy";
+
+  /** A node that collects more often in an interval has clients, who would notice the pause. */
+  private static final int MAX_COLLECTIONS = 2;
+
+  private static final double MIN_GROWTH = 1.25;
+
+  private final LongSupplier collections;
+  private final LongSupplier committedBytes;
+  private final Runnable collect;
+  private long lastCollections;
+  private long idleBytes;
+
+  IdleHeap(LongSupplier collections, LongSupplier committedBytes, Runnable collect) {
+    this.collections = collections;
+    this.committedBytes = committedBytes;
+    this.collect = collect;
+    idleBytes = committedBytes.getAsLong();
+  }
+
+  /** Does nothing with another collector. */
+  static void watch() {
+    for (GarbageCollectorMXBean young : ManagementFactory.getGarbageCollectorMXBeans()) {
+      if (young.getName().equals(YOUNG_COLLECTOR)) {
+        new Timer("ringo-idle-heap", true)
+            .schedule(
+                new IdleHeap(
+                    young::getCollectionCount, Runtime.getRuntime()::totalMemory, System::gc),
+                INTERVAL.toMillis(),
+                INTERVAL.toMillis());
+      }
+    }
+  }
+
+  @Override
+  public void run() {
+    long recent = collections.getAsLong() - lastCollections;
+    lastCollections += recent;
+    if (recent <= MAX_COLLECTIONS && committedBytes.getAsLong() > MIN_GROWTH * idleBytes) {
+      collect.run();
+      idleBytes = committedBytes.getAsLong();
+    }
+  }
+}
