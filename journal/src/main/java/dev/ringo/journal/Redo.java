@@ -457,7 +457,7 @@ final class Redo implements AutoCloseable {
       end = events.event().map(Trailer::following).orElse(0) == 0 ? events.end() : end;
     }
     if (end < file.size()) {
-      LOG.info("{}: truncating {} bytes of an unfinished write", target.file, file.size() - end);
+      LOG.warn("{}: truncating {} bytes of an unfinished write", target.file, file.size() - end);
       file.truncate(end);
     }
     HighWaterMark kept = new HighWaterMark(target.id, end);

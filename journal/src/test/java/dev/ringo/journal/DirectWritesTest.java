@@ -102,6 +102,47 @@ final class DirectWritesTest {
   }
 
   @Test
+  void aClearedLogTakesTheNextWriteBecauseItHasNoMarker() throws IOException {
+    files.committer().enableDirectWrites();
+    writeAll(1, 2);
+    files.committer().clearLog().join();
+    writeAll(3, 4);
+
+    assertThat(log()).contains("event 3").doesNotContain("event 1", "event 4");
+  }
+
+  @Test
+  void theFilesBeyondFourOfABatchShareTheLog() throws IOException {
+    files.committer().enableDirectWrites();
+    List<DataFile> six = IntStream.range(0, 6).mapToObj(it -> files.of("file " + it)).toList();
+    for (int round = 1; round <= 2; round++) {
+      List<Committer.Event> event =
+          List.of(event(round, "round " + round, CommitLog.MIN_DIRECT_BYTES));
+      CompletableFuture<Void> started = new CompletableFuture<>();
+      CompletableFuture<Void> queued = new CompletableFuture<>();
+      var unused =
+          files
+              .committer()
+              .run(
+                  () -> {
+                    started.complete(null);
+                    queued.join();
+                  });
+      started.join();
+      var writes = six.stream().map(it -> files.committer().write(it, event)).toList();
+      queued.complete(null);
+      writes.forEach(CompletableFuture::join);
+    }
+
+    assertThat(log().split("round 2", -1)).hasSize(3);
+    for (DataFile it : six) {
+      assertThat(WrittenEvents.read(it.path()))
+          .extracting(WrittenEvents.Found::state)
+          .containsExactly(EventReader.State.INTACT, EventReader.State.INTACT);
+    }
+  }
+
+  @Test
   void aTornWriteIsCutOffAndThoseBeforeItStayWithoutTheirMarkers() throws IOException {
     files.committer().enableDirectWrites();
     writeAll(1, 1);

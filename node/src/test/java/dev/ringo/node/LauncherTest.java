@@ -102,6 +102,18 @@ final class LauncherTest {
     assertThat(root.resolve("out")).content().startsWith("-Xlog");
   }
 
+  @Test
+  void theOptionsOfTheJvmSuitTheCores() throws Exception {
+    java("", "echo \"$*\"");
+
+    run(Map.of("RINGO_JAVA_OPTS", ""));
+    assertThat(root.resolve("out")).content().contains("G1Periodic").doesNotContain("Serial");
+    run(Map.of("RINGO_JAVA_OPTS", "", "RINGO_CORES", "shared"));
+    assertThat(root.resolve("out")).content().contains("Serial").doesNotContain("G1Periodic");
+    assertThat(run(Map.of("RINGO_CORES", "many"))).isEqualTo(1);
+    assertThat(root.resolve("err")).content().contains("dedicated or shared");
+  }
+
   private void java(String training, String node) throws IOException {
     program("java", "case $* in *CdsTrainingRun) %s ;; *) %s ;; esac".formatted(training, node));
   }

@@ -18,6 +18,7 @@ import akka.util.ByteString;
 import dev.ringo.client.RingoClient;
 import dev.ringo.model.Value;
 import dev.ringo.request.object.LocalDownload;
+import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,8 +29,8 @@ import java.util.function.Supplier;
  * reclaim them while the client does not read, and they are fetched again when it continues.
  * Without memory for a block, the stream waits.
  *
- * <p>The body of a reply comes from this node's files, as {@link DirectPieces}, for as long as they
- * serve. The rest comes from a stream of any node's blocks.
+ * <p>The bytes come from this node's files for as long as they serve, and the rest from a stream of
+ * any node's blocks. As the whole body of a reply, the former are sent as {@link DirectPieces}.
  */
 public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
@@ -118,8 +119,8 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
     /** Null between two reads. */
     private Read read;
 
-    /** Empty once this node's files have failed. */
-    private Optional<DirectPieces> direct = connection.get();
+    private final Optional<DirectPieces> direct = connection.get();
+    private boolean haveFilesFailed;
 
     /** The source of the read. One of them is null. */
     private LocalDownload local;
@@ -138,15 +139,12 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
         return;
       }
       read.stall().end();
-      if (local != null) {
-        local.poll().map(direct.orElseThrow()::add).ifPresentOrElse(this::send, this::readLocal);
-      } else if (unsent.isEmpty()) {
-        fetch(read.charge());
+      if (unsent.nonEmpty()) {
+        sendUnsent();
+      } else if (local != null) {
+        local.poll().ifPresentOrElse(this::sendLocal, this::readLocal);
       } else {
-        ByteString piece = unsent.take(isBuffered ? StreamedReply.PIECE : StreamedReply.BODY_PIECE);
-        unsent = unsent.drop(piece.size());
-        // A slice that waits downstream would keep its whole block in memory.
-        send(isBuffered ? piece.compact() : piece);
+        fetch(read.charge());
       }
     }
 
@@ -174,10 +172,10 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
         return false;
       }
       read = new Read(end, charge, charge.reclaimable(() -> ifCurrent(charge, this::onReclaimed)));
-      if (direct.isPresent()) {
-        local = files.open(value);
-      } else {
+      if (haveFilesFailed) {
         openStream(Optional.empty());
+      } else {
+        local = files.open(value);
       }
       return true;
     }
@@ -205,7 +203,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
 
     private void onLocalRead(boolean isRead) {
       if (!isRead) {
-        direct = Optional.empty();
+        haveFilesFailed = true;
         openStream(local.hedge(offset, read.end()));
         local.close();
         local = null;
@@ -242,6 +240,23 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
         unsent = block.get();
         onPull();
       }
+    }
+
+    private void sendLocal(ByteBuf piece) {
+      if (direct.isPresent()) {
+        send(direct.get().add(piece));
+      } else {
+        unsent = ByteString.fromByteBuffer(piece.nioBuffer());
+        piece.release();
+        sendUnsent();
+      }
+    }
+
+    private void sendUnsent() {
+      ByteString piece = unsent.take(isBuffered ? StreamedReply.PIECE : StreamedReply.BODY_PIECE);
+      unsent = unsent.drop(piece.size());
+      // A slice that waits downstream would keep its whole block in memory.
+      send(isBuffered ? piece.compact() : piece);
     }
 
     private void send(ByteString piece) {

@@ -36,9 +36,15 @@ public final class DirectPieces implements AutoCloseable {
    */
   @SuppressWarnings("ReferenceEquality")
   public synchronized Optional<ByteBuf> take(ByteString output) {
-    return !pieces.isEmpty() && pieces.element().placeholder() == output
-        ? Optional.of(pieces.remove().bytes())
-        : Optional.empty();
+    for (Piece piece : pieces) {
+      if (piece.placeholder() == output) {
+        if (piece != pieces.element()) {
+          throw new IllegalStateException("a piece of a reply was lost");
+        }
+        return Optional.of(pieces.remove().bytes());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Releases the buffers whose placeholders have not arrived. */

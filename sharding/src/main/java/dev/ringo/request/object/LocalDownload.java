@@ -21,6 +21,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,8 +55,10 @@ public final class LocalDownload implements AutoCloseable {
   private final Value value;
   private final Optional<PartReader> parts;
 
-  /** Used on the threads of the disk, and guarded by itself. */
+  /** Used on the threads of the disk, with the lock. */
   private final BlobFileReader reader = new BlobFileReader();
+
+  private final Lock lock = new ReentrantLock();
 
   /** The last read. A task that finds it completed already releases its own buffers. */
   private CompletableFuture<Queue<ByteBuf>> read = completedFuture(new ArrayDeque<>());
@@ -106,6 +110,7 @@ public final class LocalDownload implements AutoCloseable {
               Queue<ByteBuf> pieces = new ArrayDeque<>(readUnlessDone(file.get(), slice, result));
               if (!result.complete(pieces)) {
                 pieces.forEach(ByteBuf::release);
+                closeUnlessReading();
               }
             });
   }
@@ -118,18 +123,21 @@ public final class LocalDownload implements AutoCloseable {
       Path file, PartReader.Slice slice, CompletableFuture<?> result) {
     BlobRef blob = slice.value().blobLocation().orElseThrow().value();
     long to = Math.min(slice.to(), blob.startOf(blob.blockAt(slice.from()) + BLOCKS_PER_READ));
-    synchronized (reader) {
-      try {
-        return result.isDone() ? List.of() : reader.read(file, blob, slice.from(), to);
-      } catch (IOException | OutOfMemoryError e) {
-        LOG.debug("{} is left to a stream: {}", file, e.toString());
-        return List.of();
-      } finally {
-        if (to == slice.to()) {
-          closeNow();
-          mayHaveFile = false;
-        }
+    lock.lock();
+    try {
+      return result.isDone() ? List.of() : reader.read(file, blob, slice.from(), to);
+    } catch (IOException e) {
+      LOG.debug("{} is left to a stream: {}", file, e.toString());
+      return List.of();
+    } catch (OutOfMemoryError e) {
+      LOG.warn("A download continues on the heap, as direct memory is used up: {}", e.toString());
+      return List.of();
+    } finally {
+      if (to == slice.to()) {
+        closeUnlessReading();
+        mayHaveFile = false;
       }
+      lock.unlock();
     }
   }
 
@@ -155,16 +163,19 @@ public final class LocalDownload implements AutoCloseable {
   /** Closes the file until the next read. */
   public void closeFile() {
     if (mayHaveFile) {
-      node.disk().execute(this::closeNow);
+      node.disk().execute(this::closeUnlessReading);
     }
   }
 
-  private void closeNow() {
-    synchronized (reader) {
+  /** A read that hangs must not take a second thread. It closes the file if it was given up. */
+  private void closeUnlessReading() {
+    if (lock.tryLock()) {
       try {
         reader.close();
       } catch (IOException e) {
         LOG.debug("A blob's file cannot be closed: {}", e.toString());
+      } finally {
+        lock.unlock();
       }
     }
   }

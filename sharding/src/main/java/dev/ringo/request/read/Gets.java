@@ -30,8 +30,8 @@ public record Gets(Locator locator, ClusterView view, Reads laterPages) {
   public static final int MAX_KEYS = 4096;
 
   /**
-   * Size limit of an initial reply, and the memory that a get reserves before it has hits, in
-   * bytes. Most values are small; a get that finds a larger one sends another request.
+   * Size limit of an initial reply, and the memory that a search of the cluster reserves before it
+   * has hits, in bytes. Most values are small; a get that finds a larger one sends another request.
    */
   public static final int FIRST_BYTES = 16 * 1024;
 

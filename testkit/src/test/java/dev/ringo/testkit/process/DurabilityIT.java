@@ -108,8 +108,6 @@ final class DurabilityIT {
 
     client.ok("POST", DOMAIN + "/logged", padding);
     faults.skipSyncs(filesWith("medium third").get(0));
-    faults.skipSyncs(directory().resolve("commit-0"));
-    faults.skipSyncs(directory().resolve("commit-1"));
     client.ok("POST", DOMAIN + "/unsynced", padding);
     cutPower();
     assertThat(client.get(DOMAIN + "/unsynced")).isEmpty();

@@ -9,6 +9,7 @@ import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ErasureRecord;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.FailedResult;
@@ -45,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +58,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gets and downloads through a node that has all chunks, and what they do where it fails them. */
 @Tag("system")
@@ -75,7 +79,13 @@ final class LocalReadsTest {
   /** More than the buffers of a socket take. */
   private static final int HUGE_BYTES = 12 << 20;
 
+  /** The only node that takes a read for late before its timeout. */
+  private static final int HEDGING = 2;
+
   @AutoClose private static RingoCluster cluster;
+
+  /** The node that gets the requests. */
+  private int asked;
 
   private final String name = "b-" + UUID.randomUUID();
   private final DomainName domain = DomainName.of(name);
@@ -88,7 +98,9 @@ final class LocalReadsTest {
   static void start() {
     cluster =
         RingoCluster.startOnDisk(
-            3, "ringo.domain.chunk-size=400KiB", "ringo.client.hedge-after=50ms");
+            HEDGING, "ringo.domain.chunk-size=400KiB", "ringo.client.hedge-after=1h");
+    cluster.add("ringo.client.hedge-after=50ms");
+    cluster.awaitHealthy();
   }
 
   @BeforeEach
@@ -108,19 +120,23 @@ final class LocalReadsTest {
     return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
   }
 
-  private static Services node() {
-    return Services.of(cluster.system(0));
+  private Services node() {
+    return Services.of(cluster.system(asked));
   }
 
-  private static RingoClient client() {
-    return cluster.client(0);
+  private RingoClient client() {
+    return cluster.client(asked);
+  }
+
+  private List<RecordedEvent> events() throws IOException {
+    Path file = scratch.resolve("events.jfr");
+    buffers.dump(file);
+    return RecordingFile.readAllEvents(file);
   }
 
   /** Counts by Netty's events. Only the buffers of downloads have this fixed size. */
   private int buffersInUse() throws IOException {
-    Path file = scratch.resolve("buffers.jfr");
-    buffers.dump(file);
-    return RecordingFile.readAllEvents(file).stream()
+    return events().stream()
         .filter(
             it ->
                 it.hasField("maxCapacity")
@@ -129,8 +145,8 @@ final class LocalReadsTest {
         .sum();
   }
 
-  private static long openBlobs() throws IOException {
-    String own = cluster.node(0).directory().orElseThrow().toRealPath() + "/rdomain-";
+  private long openBlobs() throws IOException {
+    String own = cluster.node(asked).directory().orElseThrow().toRealPath() + "/rdomain-";
     try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
       return all.map(LocalReadsTest::targetOf)
           .filter(it -> it.startsWith(own) && it.contains("/value-"))
@@ -160,7 +176,7 @@ final class LocalReadsTest {
 
   /** Waits until the node has a value, and returns the file. */
   private Path fileWith(String label) {
-    Path directory = cluster.node(0).directory().orElseThrow();
+    Path directory = cluster.node(asked).directory().orElseThrow();
     return Awaitility.await()
         .atMost(TIMEOUT)
         .until(
@@ -182,7 +198,7 @@ final class LocalReadsTest {
 
   private void stall(String dispatcher) {
     Executor disk =
-        cluster.system(0).dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher));
+        cluster.system(asked).dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher));
     IntStream.range(0, 20).forEach(thread -> disk.execute(recovered::join));
   }
 
@@ -285,6 +301,7 @@ final class LocalReadsTest {
 
   @Test
   void aLateLocalGetIsAnsweredByOtherReplicas() {
+    asked = HEDGING;
     fill();
     List<List<String>> expected = assertBothWaysAgree();
 
@@ -295,7 +312,8 @@ final class LocalReadsTest {
 
   private HttpResponse<byte[]> s3(String method, String suffix, byte[] body, String... headers) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(cluster.gateways().get(0) + "/mon/s3/" + name + suffix))
+        HttpRequest.newBuilder(
+                URI.create(cluster.gateways().get(asked) + "/mon/s3/" + name + suffix))
             .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
             .header("Ringo-Command", "s3");
     if (headers.length > 0) {
@@ -346,7 +364,7 @@ final class LocalReadsTest {
 
   /** Returns a download whose client reads nothing, once it holds buffers. */
   private Socket startDownload(String key) throws IOException {
-    URI gateway = cluster.gateways().get(0);
+    URI gateway = cluster.gateways().get(asked);
     Socket socket = new Socket();
     socket.setReceiveBufferSize(16 * 1024);
     socket.setSoTimeout((int) TIMEOUT.toMillis());
@@ -393,6 +411,35 @@ final class LocalReadsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/mon/s3/%s/k", "/mon/data/%s/k?single", "/mon/data/%s/k"})
+  void aDownloadReadsItsFileAMebibyteAtATime(String path) throws IOException {
+    String content = new String(putObject("k", 3_000_000), ISO_8859_1);
+    String file = fileWith("k").toString();
+    buffers.enable("jdk.FileRead").withoutThreshold();
+    HttpRequest get =
+        HttpRequest.newBuilder(URI.create(cluster.gateways().get(asked) + path.formatted(name)))
+            .header("Ringo-Command", "s3")
+            .build();
+
+    String body = await(HTTP.sendAsync(get, HttpResponse.BodyHandlers.ofString(ISO_8859_1))).body();
+
+    assertThat(body.endsWith(content)).isTrue();
+    assertThat(events())
+        .filteredOn(it -> it.hasField("path") && file.equals(it.getString("path")))
+        .filteredOn(it -> it.getThread().getJavaName().contains("download"))
+        .extracting(it -> it.getLong("bytesRead"))
+        .containsExactlyInAnyOrder(1L << 20, 1L << 20, 3_000_000L - (2 << 20));
+  }
+
+  @Test
+  void theLeaseOutlastsAPauseBetweenRequests() {
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .pollInterval(MetadataLog.LEASE.multipliedBy(2))
+        .until(node().member().log()::hasLease);
+  }
+
   @Test
   void slowAndAbortedDownloadsKeepNoFileAndLeakNoBuffer() throws IOException {
     byte[] single = putObject("single", HUGE_BYTES);
@@ -429,6 +476,7 @@ final class LocalReadsTest {
 
   @Test
   void aLateBlockComesFromAnotherReplica() {
+    asked = HEDGING;
     byte[] content = putObject("k", 3_000_000);
 
     stall("ringo.download.dispatcher");
