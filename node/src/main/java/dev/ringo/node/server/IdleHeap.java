@@ -3,19 +3,23 @@ package dev.ringo.node.server;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Set;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.function.LongSupplier;
 
 /**
  * Returns the heap that an idle node no longer needs to the system. The serial collector does that
- * only in a full collection, and unlike G1 has no periodic one. Not thread-safe.
+ * only in a full collection, and G1's periodic one does not compact old regions. Not thread-safe.
  */
 final class IdleHeap extends TimerTask {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** The name of the serial collector's bean for the young generation. */
-  private static final String YOUNG_COLLECTOR = "Copy";
+  /** The names of both collectors' beans for the young generation. */
+  private static final Set<String> YOUNG_COLLECTORS = Set.of("Copy", "G1 Young Generation");
+
+  /** The pause for a larger heap could last long enough for a failover. */
+  private static final long MAX_BYTES = 2L << 30;
 
   /** A node that collects more often in an interval has clients, who would notice the pause. */
   private static final int MAX_COLLECTIONS = 2;
@@ -38,7 +42,7 @@ final class IdleHeap extends TimerTask {
   /** Does nothing with another collector. */
   static void watch() {
     for (GarbageCollectorMXBean young : ManagementFactory.getGarbageCollectorMXBeans()) {
-      if (young.getName().equals(YOUNG_COLLECTOR)) {
+      if (YOUNG_COLLECTORS.contains(young.getName())) {
         new Timer("ringo-idle-heap", true)
             .schedule(
                 new IdleHeap(
@@ -53,7 +57,9 @@ final class IdleHeap extends TimerTask {
   public void run() {
     long recent = collections.getAsLong() - lastCollections;
     lastCollections += recent;
-    if (recent <= MAX_COLLECTIONS && committedBytes.getAsLong() > MIN_GROWTH * idleBytes) {
+    idleBytes = Math.min(idleBytes, committedBytes.getAsLong());
+    long bytes = committedBytes.getAsLong();
+    if (recent <= MAX_COLLECTIONS && bytes > MIN_GROWTH * idleBytes && bytes <= MAX_BYTES) {
       collect.run();
       idleBytes = committedBytes.getAsLong();
     }

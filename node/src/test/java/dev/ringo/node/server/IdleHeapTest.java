@@ -23,5 +23,8 @@ final class IdleHeapTest {
     heap.run();
 
     assertThat(fullCollections).isOne();
+    committed = 3L << 30;
+    heap.run();
+    assertThat(fullCollections).as("a large heap").isOne();
   }
 }
