@@ -537,8 +537,8 @@ paths:
           description: Not modified
         default:
           $ref: '#/components/responses/Error'
-    post:
-      summary: Adds the body as a value under a key
+    put:
+      summary: Adds the body as a value under a key, which may have plain slashes
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
@@ -554,7 +554,29 @@ paths:
           application/octet-stream: {}
       responses:
         '200':
-          description: 'Owner, chunk and entry id'
+          description: 'The value is stored: its `id`, `chunk` and `owner`'
+          content:
+            application/json: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Like PUT, with the replies of the Erlang gateway
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/metadata'
+        - $ref: '#/components/parameters/restore'
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/unusedKey'
+        - $ref: '#/components/parameters/ifAbsent'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: 'Owner, chunk and entry id, or an error if the domain does not exist'
           content:
             text/plain: {}
         default:

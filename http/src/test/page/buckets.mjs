@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { until } from './cluster.mjs';
 import { DESK, HOSTILE, PHONE, browser, fits, image, isAccessible, newPage, nodeWithTokens } from './support.mjs';
 
-async function setUp(t, bucket) {
+/** Creates a bucket in the console. `choose` fills in further fields of the form. */
+async function setUp(t, bucket, choose = () => {}) {
   const { url, admin } = await nodeWithTokens();
   const s3 = async (method, target, body) => {
     const reply = await fetch(`${url}/mon/s3/${bucket}/${target}`, { method, body, headers: { Authorization: `Bearer ${admin}`, 'Ringo-Command': 's3' } });
@@ -18,6 +19,7 @@ async function setUp(t, bucket) {
   await page.goto(`${url}/#/`);
   await page.getByText('New bucket, domain or table').click();
   await page.getByLabel('Name', { exact: true }).fill(bucket);
+  await choose(page);
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByLabel('Find a domain or table').fill(bucket);
   await page.getByRole('row', { name: bucket }).getByText('0 objects').waitFor();
@@ -59,10 +61,15 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await page.getByText('This object is deleted.').waitFor();
   assert.deepEqual(await page.locator('.history .tag').allTextContents(), ['delete marker']);
   await confirm(page.locator('.history li').nth(2), 'Restore');
-  await page.locator('.history pre', { hasText: 'first' }).waitFor();
-  await page.getByText('Share', { exact: true }).first().click();
+  await page.locator('.shown pre', { hasText: 'first' }).waitFor();
+  assert.equal(await page.locator('summary').count(), 0);
+  await page.getByRole('button', { name: 'Share …' }).click();
   await page.getByRole('button', { name: 'Create link' }).click();
-  assert.equal(await (await fetch(await page.getByLabel('Anybody with this link').inputValue())).text(), 'first');
+  assert.equal(await (await fetch(await page.locator('.copyable pre').textContent())).text(), 'first');
+  await isAccessible(page, 'a link');
+  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'View' }).first().click();
+  await page.locator('.shown pre', { hasText: 'second' }).waitFor();
   await isAccessible(page, 'an object');
 
   await page.setViewportSize(PHONE.viewport);
@@ -86,19 +93,26 @@ test('settings and access keys are changed', async (t) => {
   await follow('Settings');
   await confirm(page, 'Enable');
   await page.getByRole('button', { name: 'Suspend …' }).waitFor();
-  await page.getByRole('button', { name: 'Let anybody download' }).click();
+  const exposing = page.getByRole('button', { name: 'Make public …' });
+  assert.match(await exposing.getAttribute('class'), /danger/);
+  await exposing.click();
+  await page.getByRole('dialog').getByText('in the whole bucket').waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.equal(await anonymous(), 403);
+  await confirm(page, 'Make public');
   await page.getByText('public', { exact: true }).waitFor();
   assert.equal(await anonymous(), 200);
   for (const days of ['30', '7']) {
     await page.getByLabel('After days').fill(days);
-    await page.getByRole('button', { name: 'Add lifecycle rule' }).click();
+    await confirm(page, 'Add lifecycle rule');
     await page.getByText(`Noncurrent days: ${days}`).waitFor();
     // An earlier reload can show the rule while the form is still busy, and about to be reset.
     await page.getByRole('form', { name: 'Add lifecycle rule' }).locator('[data-state=done]').waitFor({ state: 'attached' });
   }
   assert.match(String(await s3('GET', '?lifecycle')), />30<.*>7</);
   await page.getByLabel('Origin').fill('https://app.example.com');
-  await page.getByRole('button', { name: 'Add CORS rule' }).click();
+  await confirm(page, 'Add CORS rule');
   await page.getByText('Allowed origin: https://app.example.com').waitFor();
   await isAccessible(page, 'the settings');
   await confirm(page.getByRole('region', { name: 'Public access' }), 'Remove rule');
@@ -109,7 +123,12 @@ test('settings and access keys are changed', async (t) => {
   await page.getByLabel('Buckets, domains and tables').fill('site, shop-*, a%2Fb, shared/größe 1/*');
   const [creation] = await Promise.all([page.waitForRequest(/tokens\/shop/), page.getByRole('button', { name: 'Create' }).click()]);
   assert.match(creation.url(), /read=site,shop-\*,a%2Fb,shared\/gr%C3%B6%C3%9Fe%201\/\*&/);
-  assert.match(await page.locator('.secrets pre').nth(1).textContent(), /^[0-9a-f]{40}$/);
+  const secret = await page.locator('.secrets pre').nth(1).textContent();
+  assert.match(secret, /^[0-9a-f]{40}$/);
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.getByRole('button', { name: 'Copy the secret key' }).click();
+  await page.getByText('Copied').waitFor();
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), secret);
   await isAccessible(page, 'the access keys');
   const row = page.getByRole('row', { name: 'shop read site, shop-*, a%2Fb, shared/größe 1/*; write site, shop-*, a%2Fb, shared/größe 1/*' });
   await confirm(row, 'Revoke');
@@ -125,7 +144,7 @@ test('only what anybody can download is marked public, and the overview has the 
   await follow('mixed');
   await page.locator('.tools .tag').waitFor();
   await follow('exact.bak');
-  await page.locator('.history pre').waitFor();
+  await page.locator('.shown pre').waitFor();
   assert.deepEqual(await page.locator('.tools .tag').allTextContents(), []);
   await follow('mixed');
   await page.locator('.objects .tag').first().waitFor();
@@ -163,10 +182,42 @@ test('only the selected objects are deleted, and a failure leaves the rest selec
   assert.deepEqual(await stored(), ['folder/k', 'kept']);
 });
 
+test('a bucket gets a quota and a folder, replaces nothing unasked, and is deleted once it is empty', async (t) => {
+  const { page, s3, follow, confirm } = await setUp(t, 'drafts', (form) => form.getByLabel('Quota in GB').fill('1.5'));
+  page.mayFail = true; // Chromium writes each 404 and 409 to the console.
+  await follow('drafts');
+  await page.getByText('of a quota of 1.5 GB').waitFor();
+  await page.getByRole('button', { name: 'New folder …' }).click();
+  await page.getByLabel('Name', { exact: true }).fill('2027 ü');
+  await page.keyboard.press('Enter');
+  await page.getByText('this folder', { exact: true }).waitFor();
+
+  await s3('PUT', '2027 ü/plan', 'old');
+  await page.locator('input[type=file]').setInputFiles({ name: 'plan', mimeType: 'text/plain', buffer: Buffer.from('new') });
+  await page.getByText('An object has this name').waitFor();
+  assert.equal(String(await s3('GET', '2027 ü/plan')), 'old');
+  await confirm(page, 'Replace');
+  await page.getByText('Stored 1 of 1 file.').waitFor();
+  assert.equal(String(await s3('GET', '2027 ü/plan')), 'new');
+  await page.getByRole('button', { name: 'Close' }).click();
+
+  await follow('Settings');
+  await page.getByRole('button', { name: 'Set quota' }).click();
+  await page.getByRole('region', { name: 'Quota' }).getByText('None.').waitFor();
+  await page.getByRole('button', { name: 'Delete bucket …' }).click();
+  const deletion = page.getByRole('dialog').getByRole('button', { name: 'Delete bucket' });
+  await deletion.click();
+  await page.getByRole('dialog').locator('[data-state=failed]').waitFor();
+  for (const key of ['2027 ü/plan', '2027 ü/']) await s3('DELETE', key);
+  await deletion.click();
+  await page.getByLabel('Find a domain or table').fill('drafts');
+  await page.getByText('No matches.').waitFor();
+});
+
 test('locks are explained, and tags are changed without losing others', async (t) => {
-  const { page, s3, follow, confirm } = await setUp(t, 'contracts');
+  const { page, s3, follow, confirm } = await setUp(t, 'contracts', (form) => form.getByLabel('object lock').check());
   page.mayFail = true; // Chromium writes each 404 to the console.
-  await s3('PUT', '?versioning', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+  assert.match(String(await s3('GET', '?object-lock')), /<ObjectLockEnabled>Enabled/);
   await s3('PUT', '?object-lock', `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
     <Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>30</Days></DefaultRetention></Rule></ObjectLockConfiguration>`);
   await s3('PUT', 'lease.txt', 'signed');

@@ -106,12 +106,12 @@ test('versions are read, downloaded and erased one by one', async (t) => {
   assert.deepEqual(await download(page, rows.nth(1)), ['Größe 1.csv', packed]);
 
   await button(rows.nth(2), 'Erase version …').click();
-  await button(page, 'Keep').click();
+  await button(page, 'Cancel').click();
   await button(rows.nth(1), 'Erase version …').click();
   await isAccessible(page, 'versions');
   await page.setViewportSize(PHONE.viewport);
   await until('the charts have shrunk', () => fits(page).then(() => true, () => false));
-  await button(page, 'Erase permanently').click();
+  await button(page, 'Erase version').click();
   await shows(page, '.values pre', ['three', 'one']);
   await page.getByRole('status').filter({ hasText: second.id }).waitFor();
   assert.deepEqual(await versions(key), [first, third]);
@@ -197,7 +197,7 @@ test('a token that may only read is told why it cannot upload or erase', async (
   await visit('k');
   await shows(page, '.values pre', ['v']);
   await button(page, 'Erase version …').click();
-  await button(page, 'Erase permanently').click();
+  await button(page, 'Erase version').click();
   await page.getByText('does not have the permission admin').waitFor();
   await choose(page, { a: 'a', b: 'b' });
   await shows(page, '.uploads li', ["a: The token 'guarded' does not have the permission append for 'guarded'.", 'b: Skipped.']);

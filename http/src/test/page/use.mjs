@@ -109,6 +109,10 @@ test('a key of a table is changed only if nobody else has changed it', async (t)
   await page.getByRole('link', { name: '<i>sessions</i>' }).click();
   const form = page.getByRole('form', { name: 'Put a value' });
   const press = (name) => form.getByRole('button', { name }).click();
+  const remove = async () => {
+    await press('Delete key permanently …');
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete key permanently' }).click();
+  };
   await form.getByLabel('Key', { exact: true }).fill('a/1');
   await form.getByLabel('Value').fill('<b>Ada</b>');
   await press('Set');
@@ -118,11 +122,11 @@ test('a key of a table is changed only if nobody else has changed it', async (t)
 
   const path = `${url}/mon/table/${encodeURIComponent('<i>sessions</i>')}/a%2F1`;
   assert.equal((await fetch(path, { method: 'PUT', body: 'Bob' })).status, 200);
-  await press('Delete key permanently');
+  await remove();
   await form.getByText(/^The key has version \d+/).waitFor();
   assert.equal(await (await fetch(path)).text(), 'Bob');
   await page.locator('.values pre', { hasText: 'Bob' }).waitFor();
-  await press('Delete key permanently');
+  await remove();
   await page.getByText('This key has no value.').waitFor();
   assert.equal((await fetch(path)).status, 404);
 });

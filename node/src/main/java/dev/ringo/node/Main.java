@@ -90,7 +90,7 @@ public final class Main {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Run nodes", "start start-nodes setup-disks create-node invite config"),
-          new Group("Read and write", "put get head versions ls keys table"),
+          new Group("Read and write", "put get head versions ls keys rm table"),
           new Group(
               "Manage domains and access",
               "create domains replicas coding quota retention delete erase erasures token"),
@@ -209,7 +209,10 @@ public final class Main {
     IExecutionExceptionHandler onFailure =
         (exception, commandLine, parsed) -> {
           if (exception instanceof CommandFailure failure) {
-            report(commandLine, failure.getMessage());
+            boolean isMissing = failure.code().equals("no-such-domain");
+            report(
+                commandLine,
+                failure.getMessage() + (isMissing ? Mistakes.hintForName(commandLine) : ""));
             return failure.exitCode();
           }
           if (exception instanceof OutputClosedException) {
@@ -268,7 +271,10 @@ public final class Main {
   private static int onUsageError(ParameterException exception) {
     CommandLine commandLine = exception.getCommandLine();
     String name = commandLine.getCommandSpec().qualifiedName();
-    report(commandLine, messageOf(exception) + " ('" + name + " --help' shows the usage)");
+    report(
+        commandLine,
+        "%s%s ('%s --help' shows the usage)"
+            .formatted(messageOf(exception), Mistakes.hintFor(exception), name));
     return ExitCode.USAGE;
   }
 

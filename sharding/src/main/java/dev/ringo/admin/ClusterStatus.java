@@ -9,6 +9,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.dispatch.ExecutionContexts;
+import dev.ringo.cluster.JoinCompatibilityCheck;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.HandOver;
 import dev.ringo.job.Jobs;
@@ -540,10 +541,11 @@ public final class ClusterStatus {
   }
 
   public CompletionStage<Boolean> awaitNodes(Duration timeout) {
-    return awaitNodes(System.nanoTime() + timeout.toNanos());
+    return completedFuture(System.nanoTime() + timeout.toNanos()).thenCompose(this::awaitNodes);
   }
 
   private CompletionStage<Boolean> awaitNodes(long deadlineNanos) {
+    JoinCompatibilityCheck.checkNotRefused(system);
     boolean hasNodes = !view.membership().ring().isEmpty();
     return hasNodes || deadlineNanos - System.nanoTime() <= 0
         ? completedFuture(hasNodes)

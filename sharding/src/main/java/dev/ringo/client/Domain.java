@@ -5,6 +5,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.model.CreateOptions;
@@ -33,7 +34,7 @@ import java.util.function.Function;
  * of {@link RingoClient} do.
  *
  * <p>A value of more than {@code ringo.client.max-reply-bytes} (16 MiB) can be put, but only {@link
- * RingoClient#stream} reads it.
+ * #getStream} reads it.
  */
 public interface Domain<K, V> {
 
@@ -77,6 +78,19 @@ public interface Domain<K, V> {
   /** Adds a value with metadata; see {@link PutOptions#withMetadata}. */
   CompletionStage<PutResult> put(K key, V value, Metadata metadata);
 
+  /** Adds a value from a stream; see {@link #putStream(Object, Source, PutOptions)}. */
+  CompletionStage<PutResult> putStream(K key, Source<ByteString, ?> value);
+
+  /**
+   * Adds a value whose bytes come from a stream, such as {@code FileIO.fromPath(file)}, without the
+   * codec. A large one goes through a temporary file instead of the heap. The timeout begins at the
+   * end of the stream, and a member without replicas adds a second per MiB.
+   *
+   * @param value at most {@link dev.ringo.model.ValueLimits#max} bytes, by default 100 MiB on disk
+   * @return fails with the stream's exception if that fails; nothing is stored then
+   */
+  CompletionStage<PutResult> putStream(K key, Source<ByteString, ?> value, PutOptions options);
+
   /** Adds a value only if the key has none. See {@link PutOptions#ifAbsent}. */
   CompletionStage<PutResult> putIfAbsent(K key, V value);
 
@@ -91,6 +105,13 @@ public interface Domain<K, V> {
 
   /** Returns the newest value of a key: the last one that {@link #get} would return. */
   CompletionStage<ValueResult<V>> getLatest(K key);
+
+  /**
+   * Streams the bytes of the newest value of a key, whatever its size, without the codec. Fails
+   * with a {@link java.util.NoSuchElementException} if the key has none, or with a {@link
+   * ReadException}.
+   */
+  Source<ByteString, NotUsed> getStream(K key);
 
   /** Returns the value of a key that has an entry id. */
   CompletionStage<ValueResult<V>> getVersion(K key, EntryId id);

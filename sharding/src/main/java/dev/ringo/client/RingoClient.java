@@ -5,6 +5,8 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.CatalogEntry;
@@ -61,8 +63,32 @@ import java.util.concurrent.CompletionStage;
 public interface RingoClient {
 
   /**
+   * Joins a cluster with an actor system of its own, which reads none of the application's
+   * settings. Blocks until a node has answered. The nodes must be able to connect to this process.
+   *
+   * @param seeds the cluster addresses of some nodes, as {@code HOST:PORT}. Any one is enough
+   * @throws IllegalArgumentException if there is no seed, or one is malformed
+   * @throws IllegalStateException if no node answers within 30 s, or the cluster refuses the client
+   */
+  static RingoConnection connect(String... seeds) {
+    return connect(ConfigFactory.empty(), seeds);
+  }
+
+  /**
+   * Like {@link #connect(String...)}, with settings such as {@code ringo.tls.directory}.
+   *
+   * @param settings only those below {@code ringo} are read
+   * @throws com.typesafe.config.ConfigException if one is invalid
+   */
+  static RingoConnection connect(Config settings, String... seeds) {
+    return RingoClientProvider.INSTANCE.connect(settings, List.of(seeds));
+  }
+
+  /**
    * Returns the client of an actor system, which must be a member of the cluster. The member need
    * not store replicas.
+   *
+   * @throws com.typesafe.config.ConfigException if one of its settings cannot work with Ringo
    */
   static RingoClient get(ActorSystem<?> system) {
     return RingoClientProvider.INSTANCE.get(system);
@@ -72,7 +98,8 @@ public interface RingoClient {
    * Waits until this member knows a node that stores replicas; until then, requests are refused
    * with {@link dev.ringo.model.Failure.Reason#NO_NODES}. For applications that have just started.
    *
-   * @return false if there is no such node in time
+   * @return false if there is no such node in time. Fails with an {@link IllegalStateException} if
+   *     the cluster refuses this member's settings
    */
   CompletionStage<Boolean> awaitNodes(Duration timeout);
 
@@ -179,14 +206,18 @@ public interface RingoClient {
   CompletionStage<PutResult> put(
       DomainName domain, byte[] key, SpooledBlob value, PutOptions options);
 
+  /** Adds a value from a stream; see {@link Domain#putStream(Object, Source, PutOptions)}. */
+  CompletionStage<PutResult> putStream(
+      DomainName domain, byte[] key, Source<ByteString, ?> value, PutOptions options);
+
   ValueLimits limits();
 
   /**
    * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file. Its blocks
-   * are sent to the domain's replicas as they are added, but nothing is stored until the value is
-   * put. The caller has to put or drop it.
+   * may be sent to the domain's replicas as they are added, but nothing is stored until the value
+   * is put. The caller has to put or drop it.
    *
-   * @throws IOException if this node has no disk, or cannot write to it
+   * @throws IOException if the replicas are in memory, or the file cannot be written
    */
   IncomingBlob receive(DomainName domain) throws IOException;
 

@@ -1,6 +1,8 @@
 package dev.ringo.client;
 
 import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import java.util.List;
 import java.util.ServiceLoader;
 
 /**
@@ -19,4 +21,7 @@ public interface RingoClientProvider {
 
   /** Returns the actor system's client, which is created on first use. */
   RingoClient get(ActorSystem<?> system);
+
+  /** See {@link RingoClient#connect(Config, String...)}. */
+  RingoConnection connect(Config settings, List<String> seeds);
 }

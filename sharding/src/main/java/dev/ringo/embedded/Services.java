@@ -14,7 +14,10 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.ClientServices;
 import dev.ringo.client.internal.ClusterClient;
+import dev.ringo.cluster.AkkaSettingsCheck;
+import dev.ringo.cluster.JoinCompatibilityCheck;
 import dev.ringo.cluster.ProcessExits;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.OwnerSettings;
@@ -125,6 +128,7 @@ public final class Services implements Extension {
   private final Quotas quotas;
   private final ObjectStore objects;
   private final Proofs proofs;
+  private final ClientServices clientServices;
   private final RingoClient client;
   private final Standbys standbys;
   private final LocalDownload.Factory downloads;
@@ -133,6 +137,7 @@ public final class Services implements Extension {
 
   private Services(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
+    AkkaSettingsCheck.check(system.name(), system.settings().config());
     RemotingShutdownTimeout.install(system);
     this.system = system;
     member = startMember(system);
@@ -250,9 +255,10 @@ public final class Services implements Extension {
             maxErasures);
     objects = new ObjectStore(system, clock, catalog, changes, fences, objectLog);
     proofs = new Proofs(system, log, view, rpc, catalog, requests, reads, new ClosedRoots(tables));
-    client =
-        new ClusterClient(
+    clientServices =
+        new ClientServices(
             view, rpc, catalog, infos, tables, nativePuts, nativeReads, changes, erasures, status);
+    client = new ClusterClient(() -> clientServices);
 
     standbys =
         new Standbys(
@@ -278,7 +284,13 @@ public final class Services implements Extension {
 
   /** Returns the services of a member, which the first call starts. */
   public static Services of(ActorSystem<?> system) {
-    return ID.apply(system);
+    try {
+      return ID.apply(system);
+    } catch (IllegalStateException e) {
+      // Akka only says that the actor system is terminating.
+      JoinCompatibilityCheck.checkNotRefused(system);
+      throw e;
+    }
   }
 
   /** Starts only the metadata log, which a node needs even if its store cannot start. */
@@ -425,6 +437,10 @@ public final class Services implements Extension {
 
   public Proofs proofs() {
     return proofs;
+  }
+
+  ClientServices clientServices() {
+    return clientServices;
   }
 
   public RingoClient client() {

@@ -14,6 +14,7 @@ import dev.ringo.metadata.view.Announcements;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.replica.blob.BlobNodes;
+import dev.ringo.replica.blob.BlobSource;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -57,10 +58,9 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
    * A blob to transfer to the replicas of a chunk.
    *
    * @param number of the domain's newest known chunk
-   * @param holder the node that has the value
    */
   public record Task(
-      DomainName domain, long number, BlobRef value, NodeId holder, long deadlineNanos) {}
+      DomainName domain, long number, BlobRef value, BlobSource source, long deadlineNanos) {}
 
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -195,12 +195,14 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private void ask(NodeId node) {
     List<NodeId> sources = new ArrayList<>(nodes);
-    sources.add(0, task.holder());
+    sources.addAll(0, task.source().holders());
     BlobHost.Pull pull =
         new BlobHost.Pull(
             chunk(), List.copyOf(alsoIn), task.value(), sources, true, false, onPulled);
     // On the connection of the pushed blocks, so that it does not overtake them.
-    hosts.hostOn(node).ifPresent(host -> transport.tellBulk(host, pull));
+    task.source()
+        .prepare(node)
+        .thenRun(() -> hosts.hostOn(node).ifPresent(host -> transport.tellBulk(host, pull)));
   }
 
   private Behavior<Command> onLocated(Located message) {
@@ -259,6 +261,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
       failedNodes.remove(pulled.node());
     } else if (pulled.outcome() == Outcome.NO_SPACE) {
       failedNodes.add(pulled.node());
+    } else {
+      task.source().onMissing(pulled.node());
     }
     return check();
   }

@@ -8,10 +8,12 @@ import akka.actor.PoisonPill;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.sharding.typed.ClusterShardingSettings;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.typed.Cluster;
+import com.typesafe.config.ConfigFactory;
 import dev.ringo.cluster.Membership;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
@@ -88,6 +90,7 @@ public final class Owners {
                         context.getShard(),
                         settings,
                         limits))
+            .withSettings(shardingSettings(system))
             .withRole(Membership.STORE_ROLE)
             .withMessageExtractor(new ByChunk())
             .withStopMessage(ChunkOwner.Stop.INSTANCE)
@@ -105,6 +108,12 @@ public final class Owners {
             CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
             "stop-last-region",
             this::stopRegionIfLast);
+  }
+
+  private static ClusterShardingSettings shardingSettings(ActorSystem<?> system) {
+    return ClusterShardingSettings.fromConfig(
+        ConfigFactory.parseResources(Owners.class.getClassLoader(), "ringo-owners.conf")
+            .withFallback(system.settings().config().getConfig("akka.cluster.sharding")));
   }
 
   /**

@@ -31,6 +31,12 @@ public record ValueLimits(long max, int inline) {
     return new ValueLimits(max, (int) (onDisk ? Math.min(inline, max) : max));
   }
 
+  /** Returns the limits of a member without replicas whose nodes are on disk. */
+  public ValueLimits ofClient(Config ringo) {
+    return new ValueLimits(
+        Math.max(inline, within(ringo, "client.max-value-size", MAX_BLOB_BYTES)), inline);
+  }
+
   private static long within(Config ringo, String key, long limit) {
     long value = ringo.getBytes(key);
     new ConfigSection(ringo, "ringo")

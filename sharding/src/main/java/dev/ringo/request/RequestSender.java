@@ -47,8 +47,8 @@ public final class RequestSender {
 
   /** The message of requests that end because the actor system has terminated. */
   public static final String TERMINATED =
-      "this program's actor system has terminated, possibly because the cluster removed"
-          + " it (see its log): restart the program";
+      "this member's actor system has terminated, possibly because the cluster removed it (see its"
+          + " log): restart the program, unless it uses RingoClient.connect, which rejoins";
 
   /** Number of request actors, each with its own batchers. */
   private static final int ACTORS = 4;
@@ -58,6 +58,12 @@ public final class RequestSender {
           Reason.BUSY,
           "this client has reached its in-flight limit (max-outstanding, max-queued-bytes"
               + " or max-reply-bytes in ringo.client): try again later");
+
+  private static final Failure NO_NODES =
+      new Failure(
+          Reason.NO_NODES,
+          "this member reaches no node: none answers at its seeds yet, or the cluster has removed"
+              + " this member");
 
   private final ClusterView view;
   private final MetadataLog metadata;
@@ -241,15 +247,11 @@ public final class RequestSender {
   /** Returns the failure of a request while this member is in a minority or knows no node. */
   public Optional<Failure> checkNodes() {
     if (isInMinority()) {
-      return Optional.of(Failure.NO_MAJORITY);
+      // A client that reaches nobody has probably been removed from a healthy cluster.
+      boolean isCutOff = view.ownNode().isEmpty() && view.membership().reachable().isEmpty();
+      return Optional.of(isCutOff ? NO_NODES : Failure.NO_MAJORITY);
     }
-    return view.membership().ring().isEmpty()
-        ? Optional.of(
-            new Failure(
-                Reason.NO_NODES,
-                "this member knows no node: none answers at akka.cluster.seed-nodes yet, or the"
-                    + " cluster has removed this member"))
-        : Optional.empty();
+    return view.membership().ring().isEmpty() ? Optional.of(NO_NODES) : Optional.empty();
   }
 
   /** Returns the failure of a request to create this name, if it is invalid or there is no node. */

@@ -6,6 +6,7 @@ import akka.cluster.ConfigValidation;
 import akka.cluster.Valid;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class JoinCompatibilityCheckTest {
@@ -33,6 +34,38 @@ final class JoinCompatibilityCheckTest {
         .contains("ringo.ring.protocol is 8, not 7");
     assertThat(join(tokens("64").withoutPath("ringo.ring.protocol")).toString())
         .contains("ringo.ring.protocol is missing");
+  }
+
+  private static Config application(String role, int shards, boolean storesReplicas) {
+    return tokens(
+        """
+        64
+        akka.cluster.singleton.role = "%s"
+        akka.cluster.sharding.number-of-shards = %d
+        akka.cluster.roles = [%s]
+        """
+            .formatted(role, shards, storesReplicas ? Membership.STORE_ROLE : ""));
+  }
+
+  @Test
+  void onlyInstancesOfOneApplicationNeedTheSameNumberOfShards() {
+    JoinCompatibilityCheck check = new JoinCompatibilityCheck();
+    Config shop = application("shop", 7, false);
+    for (Config other : List.of(shop, application("", 1000, true), application("bank", 9, false))) {
+      assertThat(check.check(shop, other)).isEqualTo(Valid.getInstance());
+      assertThat(check.check(other, shop)).isEqualTo(Valid.getInstance());
+    }
+    assertThat(check.check(application("shop", 9, false), shop).toString())
+        .contains("number-of-shards is 9, not 7");
+  }
+
+  @Test
+  void anEmbeddingApplicationCannotRunItsSingletonsWithAndWithoutARole() {
+    assertThat(
+            new JoinCompatibilityCheck()
+                .check(application("", 7, true), application("shop", 7, true))
+                .toString())
+        .contains("ringo.application-role");
   }
 
   @Test

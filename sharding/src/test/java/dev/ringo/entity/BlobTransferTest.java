@@ -14,6 +14,7 @@ import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.replica.blob.BlobHost.Pull;
 import dev.ringo.replica.blob.BlobHost.Pulled;
 import dev.ringo.replica.blob.BlobNodes;
+import dev.ringo.replica.blob.BlobSource;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -105,7 +106,7 @@ final class BlobTransferTest {
             DataTransport.get(testKit.system()),
             ask -> owners.ref().tell(ask),
             nodes,
-            new BlobTransfer.Task(DOMAIN, 0, value, SELF, deadline),
+            new BlobTransfer.Task(DOMAIN, 0, value, BlobSource.on(SELF), deadline),
             outcome -> end.ref().tell(outcome)));
   }
 

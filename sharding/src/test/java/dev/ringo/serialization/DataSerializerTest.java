@@ -94,7 +94,8 @@ final class DataSerializerTest {
           ConfigFactory.parseString(
                   "akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }")
               .withFallback(ConfigFactory.parseResources("ringo-cluster.conf"))
-              .withFallback(ConfigFactory.load()));
+              .withFallback(ConfigFactory.load())
+              .resolve());
 
   private static final Serialization SERIALIZATION =
       SerializationExtension.get(akka.actor.typed.javadsl.Adapter.toClassic(TESTKIT.system()));

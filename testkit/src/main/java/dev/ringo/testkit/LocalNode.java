@@ -37,8 +37,9 @@ public final class LocalNode {
   private static final Map<String, Object> TEST_SETTINGS =
       Map.of(
           "akka.remote.artery.advanced.test-mode", "on",
-          // The seed nodes in an application's own configuration belong to its real cluster.
+          // These belong to the application.
           "akka.cluster.seed-nodes", List.of(),
+          "ringo.application-role", "",
           // A killed node must not leave the cluster gracefully.
           "akka.coordinated-shutdown.run-by-actor-system-terminate", "off");
 
@@ -48,9 +49,11 @@ public final class LocalNode {
 
   LocalNode(NodeOptions options) {
     this.options = options;
+    // The application's Akka settings are not meant for Ringo's nodes.
+    Config shared = ConfigFactory.defaultApplication().withOnlyPath("ringo");
     Config config =
         ConfigFactory.parseMap(TEST_SETTINGS)
-            .withFallback(NodeConfig.of(options, options.roles()))
+            .withFallback(NodeConfig.of(options, options.roles(), shared))
             .resolve();
     system = ActorSystem.create(Behaviors.empty(), "ringo", config);
   }

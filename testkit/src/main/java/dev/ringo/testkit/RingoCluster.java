@@ -228,13 +228,19 @@ public final class RingoCluster implements AutoCloseable {
     return running().map(LocalNode::gateway).toList();
   }
 
+  /** Returns the cluster addresses of the running nodes, for {@link RingoClient#connect}. */
+  public String[] seeds() {
+    return running()
+        .map(node -> HOST + ":" + node.options().address().port())
+        .toArray(String[]::new);
+  }
+
   /**
    * Returns the configuration with which an application's actor system joins this cluster. The
    * system is called {@code ringo}, and its own configuration includes {@code ringo-cluster}.
    */
   public Config joining() {
-    return ApplicationMember.joining(
-        HOST, running().map(node -> HOST + ":" + node.options().address().port()).toList());
+    return ApplicationMember.joining(HOST, List.of(seeds()));
   }
 
   @Override

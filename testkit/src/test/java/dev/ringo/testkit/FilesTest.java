@@ -17,6 +17,8 @@ import dev.ringo.httpclient.Ringo;
 import dev.ringo.httpclient.ValueResult;
 import dev.ringo.httpclient.Version;
 import dev.ringo.node.Main;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.testkit.harness.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,6 +40,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files, metadata and versions through the command line and the HTTP client, with one node. */
 @Tag("system")
@@ -70,13 +74,15 @@ final class FilesTest {
           "%E2%82%AC".repeat(85),
           "d/".repeat(40) + "deep");
 
+  private static final int S3_PORT = FreePorts.choose(1)[0];
+
   @AutoClose private static RingoCluster cluster;
   @TempDir private Path directory;
   private String warnings = "";
 
   @BeforeAll
   static void start() {
-    cluster = RingoCluster.start(1);
+    cluster = RingoCluster.start(1, "ringo.http.s3.port=" + S3_PORT);
   }
 
   private String ringo(Object... command) {
@@ -85,8 +91,12 @@ final class FilesTest {
 
   /** Runs a command, and returns its output with a character for each byte. */
   private String exitsWith(int expected, Object... command) {
+    return exitsAt(cluster.node(0).gateway(), expected, command);
+  }
+
+  private String exitsAt(URI url, int expected, Object... command) {
     String[] arguments =
-        Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway()))
+        Stream.concat(Stream.of(command), Stream.of("--url", url))
             .map(Object::toString)
             .toArray(String[]::new);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -177,6 +187,39 @@ final class FilesTest {
     assertThat(ringo("import", "history", history, "--encoded")).contains(" 27 items");
     assertThat(ringo("import", "history", history, "--encoded")).contains(" 0 items, 27");
     assertThat(ringo("import", "history", in)).contains(" 0 items");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--replicas=1", "--unversioned"})
+  void getLsAndRmWorkAlikeInADomainAndInABucket(String kind) {
+    String name = kind.replaceAll("\\W", "");
+    ringo("create", name, kind);
+    ringo("put", name, "a/b c", "old");
+    ringo("put", name, "a/b c", "new");
+    ringo("put", name, "other", "value");
+    assertThat(ringo("get", name, "a/b c")).isEqualTo("new");
+    assertThat(ringo("get", name, "a/b c", "--all")).isEqualTo("old\nnew\n");
+    assertThat(ringo("ls", name)).isEqualTo("a/b c\nother\n");
+    assertThat(ringo("ls", name, "a/")).isEqualTo("a/b c\n");
+
+    assertThat(ringo("rm", name, "a/b c")).startsWith("deleted");
+    assertThat(ringo("ls", name)).isEqualTo("other\n");
+    exitsWith(ExitCode.NOT_FOUND, "get", name, "a/b c");
+    exitsWith(ExitCode.NOT_FOUND, "rm", name, "a/b c");
+    exitsWith(ExitCode.NOT_FOUND, "rm", "misspelt", "other");
+    assertThat(warnings).contains("no such domain");
+
+    exitsWith(ExitCode.FAILED, "delete", name);
+    assertThat(warnings).contains("--yes");
+    assertThat(ringo("get", name, "other")).isEqualTo("value");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"status", "ls", "ls d", "get d k", "put d k v", "create d", "rm d k"})
+  void theS3PortIsRecognized(String command) {
+    URI s3 = URI.create("http://127.0.0.1:" + S3_PORT);
+    exitsAt(s3, ExitCode.USAGE, (Object[]) command.split(" ", -1));
+    assertThat(warnings).contains("is an S3 port");
   }
 
   @Test

@@ -1,18 +1,15 @@
 package com.example.documents;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.RingoConnection;
 import dev.ringo.client.Table;
 import dev.ringo.model.Codec;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.PutOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -23,29 +20,10 @@ public class RingoConfiguration {
   /** More than the default of 10 s: a JVM's first requests are slow on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** Reads application.conf. */
+  /** Spring closes the connection when the service stops. */
   @Bean
-  Config akka() {
-    return ConfigFactory.load();
-  }
-
-  /** Stops the service if the cluster removes it, so that it can be restarted. */
-  @Bean(destroyMethod = "terminate")
-  ActorSystem<Void> cluster(Config akka, ConfigurableApplicationContext service) {
-    ActorSystem<Void> cluster = ActorSystem.create(Behaviors.empty(), "ringo", akka);
-    cluster.getWhenTerminated().thenRun(service::close);
-    return cluster;
-  }
-
-  @Bean
-  RingoClient ringo(ActorSystem<Void> cluster) {
-    RingoClient ringo = RingoClient.get(cluster);
-    if (!await(ringo.awaitNodes(TIMEOUT))) {
-      throw new IllegalStateException(
-          "No node of Ringo answers at "
-              + cluster.settings().config().getList("akka.cluster.seed-nodes").unwrapped());
-    }
-    return ringo;
+  RingoConnection ringo(@Value("${ringo.node}") String[] seeds) {
+    return RingoClient.connect(seeds);
   }
 
   @Bean

@@ -3,8 +3,6 @@ package com.example.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.documents.DocumentController.Document;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.ringo.testkit.RingoCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,8 +12,8 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.web.client.TestRestTemplate;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Primary;
 import org.springframework.http.HttpStatus;
+import org.springframework.test.context.DynamicPropertyRegistrar;
 
 /** Runs the service on a cluster of one node, which is in memory and in this JVM. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
@@ -30,9 +28,8 @@ class DocumentsTest {
     }
 
     @Bean
-    @Primary
-    Config joining(RingoCluster nodes) {
-      return nodes.joining().withFallback(ConfigFactory.load());
+    DynamicPropertyRegistrar seeds(RingoCluster nodes) {
+      return properties -> properties.add("ringo.node", () -> String.join(",", nodes.seeds()));
     }
   }
 

@@ -227,7 +227,8 @@ public record Access(Tokens tokens) {
   }
 
   private static boolean isRestore(Call call) {
-    return call.is(HttpMethods.POST) && call.parameters().flag(Call.RESTORE);
+    return (call.is(HttpMethods.POST) || call.is(HttpMethods.PUT))
+        && call.parameters().flag(Call.RESTORE);
   }
 
   /** Logs a request and its outcome, and returns the reply. */

@@ -27,7 +27,7 @@ public enum Route {
   PAGE("/", GET, HEAD),
   DOMAINS("/mon/data", GET, HEAD, POST),
   DOMAIN("/mon/data/<domain>", GET, HEAD, POST, DELETE),
-  VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, DELETE),
+  VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, PUT, DELETE),
   /** Writes of one version. Unlike on {@link #VALUES}, a deletion cannot erase the whole key. */
   VERSIONS("/mon/versions/<domain>/<key>", POST, DELETE),
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),

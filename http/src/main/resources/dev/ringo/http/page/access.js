@@ -1,7 +1,7 @@
 // The page of access keys. Each is a token, and works with both APIs.
 
 import * as api from './api.js';
-import { Confirm, Field, Form, errorMessage, useMore, usePoll } from './components.js';
+import { Confirm, Copyable, Field, Form, errorMessage, useMore, usePoll } from './components.js';
 import { nameIn, time } from './format.js';
 import { html, useState } from './preact.js';
 
@@ -18,9 +18,11 @@ const Secrets = ({ created }) => html`
   <div class="secrets" role="status">
     <p><b>Copy these now. They are not shown again.</b></p>
     <dl>
-      ${created.secret_access_key ? html`<dt>Access key</dt><dd><pre>${created.access_key_id}</pre></dd><dt>Secret key</dt><dd><pre>${created.secret_access_key}</pre></dd>`
+      ${created.secret_access_key ? html`
+        <dt>Access key</dt><dd><${Copyable} label="the access key" text=${created.access_key_id} /></dd>
+        <dt>Secret key</dt><dd><${Copyable} label="the secret key" text=${created.secret_access_key} /></dd>`
         : html`<dt>Access key</dt><dd>None, until ringo.http.s3.master-key-file is set on all nodes.</dd>`}
-      <dt>Token</dt><dd><pre>${created.token}</pre></dd>
+      <dt>Token</dt><dd><${Copyable} label="the token" text=${created.token} /></dd>
     </dl>
   </div>`;
 
@@ -44,7 +46,7 @@ export function AccessKeys() {
           <tbody>${shown.map((token) => html`
             <tr key=${token.name}>
               <th scope="row">${token.name}</th><td>${permissionsOf(token)}</td><td class="wide">${token.expires ? time(new Date(token.expires)) : 'never'}</td>
-              <td><${Confirm} label="Revoke" action=${() => api.revokeToken(token.name).then(refresh)}>Revoke ${token.name}? Its share links stop working too.<//></td>
+              <td><${Confirm} label="Revoke" isDangerous action=${() => api.revokeToken(token.name).then(refresh)}>Revoke ${token.name}? Its share links stop working too.<//></td>
             </tr>`)}</tbody>
         </table>
         ${more}

@@ -270,6 +270,10 @@ export async function createDomain(path, options) {
 
 export const setReplicas = (path, count) => send(`/mon/replicas/${path}?replicas=${count}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
+/** Sets a quota in GB, or removes it if that is an empty text. */
+export const setQuota = (path, gigabytes) =>
+  send(`/mon/retention/${path}?quota=${gigabytes ? Math.ceil(gigabytes * 1e9) : 'off'}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
+
 export const coding = (path) => json(`/mon/coding/${path}`);
 
 export const setCoding = (path, code, days) =>

@@ -1,7 +1,7 @@
 // The page of a bucket: a folder's objects, an object's versions, or the settings.
 
 import { ApiError, encode, parseXml, textOf } from './api.js';
-import { Confirm, Field, Form, Lazy, errorMessage, useRequest } from './components.js';
+import { Confirm, Copyable, Field, Prompt, errorMessage, useRequest } from './components.js';
 import { ObjectCount } from './count.js';
 import { linkTo } from './domains.js';
 import { bytes, counted, nameIn, partsOf, time } from './format.js';
@@ -57,11 +57,23 @@ function Selection({ bucket, versioning, selected, select, onChange }) {
     <div class="buttons selection">
       <b>${counted(selected.length, 'object')} selected</b>
       <button type="button" class="link count" onClick=${() => select(selected, false)}>Select none</button>
-      <${Confirm} label=${label} action=${deleteAll}>
+      <${Confirm} label=${label} kind="quiet" isDangerous action=${deleteAll}>
         Delete ${counted(selected.length, 'object')}? ${loss}
         <pre tabindex="0">${selected.map(nameIn).join('\n')}</pre>
       <//>
     </div>`;
+}
+
+function NewFolder({ bucket, folder }) {
+  const create = async ({ name }) => {
+    const path = folder + encode(`${name.value.replace(/^\/+|\/+$/g, '')}/`);
+    await objects.createFolder(bucket, path).catch((error) => error.status === 412 || Promise.reject(error));
+    location.hash = linkToFolder(bucket, path);
+  };
+  return html`
+    <${Prompt} label="New folder" button="Create" action=${create}>
+      <${Field} label="Name"><input name="name" required pattern=".*[^\\/].*" autocomplete="off" spellcheck="false" /><//>
+    <//>`;
 }
 
 function Folder({ bucket, folder, versioning, badge, changes, onChange }) {
@@ -80,7 +92,8 @@ function Folder({ bucket, folder, versioning, badge, changes, onChange }) {
         value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
       ${versioning && html`<label class="check"><input type="checkbox" onChange=${(event) => setWithVersions(event.currentTarget.checked)} /> Show deleted</label>`}
       <span class="dim count"><${ObjectCount} ...${{ bucket, changes }} prefix=${folder} /></span>
-      <${DropZone} domain=${bucket} folder=${folder} />
+      <${NewFolder} ...${{ bucket, folder }} />
+      <${DropZone} domain=${bucket} folder=${folder} asksToReplace=${versioning !== 'Enabled'} />
     </div>
     <table class="objects">
       <thead><tr><td>${checkbox('Select all shown objects', selectable)}</td><th scope="col">Name</th><th scope="col">Size</th><th scope="col" class="wide">Modified</th></tr></thead>
@@ -90,7 +103,7 @@ function Folder({ bucket, folder, versioning, badge, changes, onChange }) {
         ${versions?.filter(({ isLatest }) => isLatest).map(({ path, size, modified, isMarker }) => html`
           <tr key=${path}>
             <td>${!isMarker && checkbox(`Select ${name(path)}`, [path])}</td>
-            <th scope="row"><a href=${linkTo(bucket, path)}><bdi>${name(path)}</bdi></a> ${badge(path)}</th>
+            <th scope="row"><a href=${linkTo(bucket, path)}><bdi>${name(path)}</bdi></a> ${badge(path)}${path === folder && html`<span class="tag">this folder</span>`}</th>
             <td>${isMarker ? html`<span class="tag">deleted</span>` : bytes(size)}</td><td class="wide">${time(modified)}</td>
           </tr>`)}
       </tbody>
@@ -102,63 +115,87 @@ function Folder({ bucket, folder, versioning, badge, changes, onChange }) {
 
 function Share({ bucket, version }) {
   const [url, setUrl] = useState('');
-  const action = async ({ validity, endpoint }) => setUrl(await objects.share(bucket, version, validity.value, endpoint.value.replace(/\/$/, '')));
+  const action = async ({ validity, endpoint }) => {
+    setUrl(await objects.share(bucket, version, validity.value, endpoint.value.replace(/\/$/, '')));
+    return 'Created.';
+  };
   return html`
-    <${Form} label="Share" buttons=${['Create link']} action=${action}>
-      <div class="fields">
-        <${Field} label="Valid for"><select name="validity"><option value="1h">1 hour</option><option value="1d">1 day</option><option value="7d">7 days</option></select><//>
-        <${Field} label="S3 endpoint"><input name="endpoint" type="url" placeholder="this node's" /><//>
-      </div>
-      ${url && html`<${Field} label="Anybody with this link can download it"><input readonly key=${url} defaultValue=${url} onFocus=${(event) => event.currentTarget.select()} /><//>`}
+    <${Prompt} label="Share" button="Create link" isDangerous action=${action}>
+      <p>Anybody with the link can download this version, until it expires or your token is revoked.</p>
+      <${Field} label="Valid for"><select name="validity"><option value="1h">1 hour</option><option value="1d">1 day</option><option value="7d">7 days</option></select><//>
+      <${Field} label="S3 endpoint"><input name="endpoint" type="url" placeholder="this node's" /><//>
+      ${url && html`<${Copyable} label="the link" text=${url} />`}
     <//>`;
 }
 
 function Content({ bucket, version }) {
+  const [isWanted, setWanted] = useState(version.size <= MAX_AUTO_PREVIEW_BYTES);
   const { value: headers, error } = useRequest(() => objects.headersOf(bucket, version));
+  if (!isWanted) return html`<button type="button" class="quiet" onClick=${() => setWanted(true)}>Preview ${bytes(version.size)}</button>`;
   if (!headers) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
   return html`<${Preview} type=${headers.get('Content-Type')} read=${(maxBytes, signal) => objects.decodedBytes(bucket, version, maxBytes, signal)} />`;
 }
 
-function Version({ bucket, version, versioning, onChange }) {
-  const { path, id, size, modified, isLatest, isMarker } = version;
+/** The version that is being looked at: its actions, content and properties. */
+function ShownVersion({ bucket, version, versioning, onChange }) {
+  const { path, size, modified, isLatest } = version;
   const [deletion, loss] = deletionIn(versioning);
-  const successor = isLatest ? ' The previous version, if any, becomes current.' : '';
-  const ask = (label, question, action) => html`<${Confirm} label=${label} action=${() => action().then(onChange)}>${question}<//>`;
   return html`
-    <li>
-      <div class="buttons">
-        <time>${time(modified)}</time>
-        ${(isMarker || isLatest) && html`<span class="tag">${isMarker ? 'delete marker' : 'current'}</span>`}
-        <span class="dim count">${[!isMarker && bytes(size), versioning && `version ${id}`].filter(Boolean).join(', ')}</span>
-        ${!isMarker && html`<${Download} path=${path} read=${() => objects.storedBytes(bucket, version)} />`}
-        ${!isMarker && !isLatest && ask('Restore', `Make a copy of this version the current one?${
-          versioning === 'Enabled' ? '' : ' Versioning is suspended, so it replaces the version null for good.'}`, () => objects.restore(bucket, version))}
-        ${!isMarker && isLatest && ask(deletion, `Delete this object? ${loss}`, () => objects.remove(bucket, { path }))}
-        ${isMarker && ask('Remove delete marker', `Remove this delete marker? No content is lost.${successor}`, () => objects.remove(bucket, version))}
-        ${!isMarker && versioning && ask('Delete version permanently',
-          `Delete version ${id}? Its content is lost, and cannot be restored.${successor}`, () => objects.remove(bucket, version))}
-      </div>
-      ${!isMarker && html`
-        <${Lazy} summary="Lock, metadata and tags" isOpen=${isLatest}><${Properties} ...${{ bucket, version }} /><//>
-        <${Lazy} summary="Share"><${Share} ...${{ bucket, version }} /><//>
-        <${Lazy} summary="Preview" isOpen=${isLatest && size <= MAX_AUTO_PREVIEW_BYTES}><${Content} ...${{ bucket, version }} /><//>`}
+    <div class="buttons tools">
+      <${Download} path=${path} kind="" read=${() => objects.storedBytes(bucket, version)} />
+      <span class="dim count">${bytes(size)}, ${time(modified)} ${!isLatest && html`<span class="notice">This is an old version.</span>`}</span>
+      <${Share} ...${{ bucket, version }} />
+      ${isLatest && html`
+        <${Confirm} label=${deletion} kind="quiet" isDangerous action=${() => objects.remove(bucket, { path }).then(onChange)}>Delete this object? ${loss}<//>`}
+    </div>
+    <div class="values shown">
+      <div class="content"><${Content} ...${{ bucket, version }} /></div>
+      <${Properties} ...${{ bucket, version }} />
+    </div>`;
+}
+
+function VersionRow({ bucket, version, versioning, isShown, onShow, onChange }) {
+  const { path, id, size, modified, isLatest, isMarker } = version;
+  const successor = isLatest ? ' The previous version, if any, becomes current.' : '';
+  const ask = (label, isDangerous, question, action) => html`<${Confirm} ...${{ label, isDangerous }} action=${() => action().then(onChange)}>${question}<//>`;
+  const isSuspended = versioning !== 'Enabled';
+  return html`
+    <li class="buttons" aria-current=${isShown}>
+      <time>${time(modified)}</time>
+      ${(isMarker || isLatest) && html`<span class="tag">${isMarker ? 'delete marker' : 'current'}</span>`}
+      <span class="dim count">${!isMarker && `${bytes(size)}, `}version ${id}</span>
+      ${!isMarker && !isShown && html`<button type="button" class="link" onClick=${onShow}>View</button>`}
+      ${!isMarker && html`<${Download} path=${path} kind="link" read=${() => objects.storedBytes(bucket, version)} />`}
+      ${!isMarker && !isLatest && ask('Restore', isSuspended, `Make a copy of this version the current one?${
+        isSuspended ? ' Versioning is suspended, so it replaces the version null for good.' : ''}`, () => objects.restore(bucket, version))}
+      ${isMarker ? ask('Remove delete marker', false, `Remove this delete marker? No content is lost.${successor}`, () => objects.remove(bucket, version))
+        : ask('Delete version permanently', true, `Delete version ${id}? Its content is lost, and cannot be restored.${successor}`, () => objects.remove(bucket, version))}
     </li>`;
 }
 
-function ObjectVersions({ bucket, path, versioning, changes, onChange }) {
+function ObjectPage({ bucket, path, versioning, changes, onChange }) {
   const { versions, more, error } = useListing(bucket, path, { withVersions: true }, changes);
+  const [chosen, choose] = useState();
+  const [showsErasure, setShowsErasure] = useState(false);
+  useEffect(() => choose(), [changes]);
   if (!versions) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
   const own = versions.filter((version) => decodeURIComponent(version.path) === decodeURIComponent(path));
+  const keyOf = ({ id, modified }) => `${id} ${modified.getTime()}`;
+  const shown = own.find((version) => version.id === chosen) ?? own[0];
+  const shared = { bucket, versioning, onChange };
   return html`
     <p role="status">${own.length === 0 ? 'There is no such object.' : own[0].isMarker && 'This object is deleted.'}</p>
-    <ol class="values history">
-      ${own.map((version) => html`<${Version} key=${`${version.id} ${version.modified}`} ...${{ bucket, version, versioning, onChange }} />`)}
-    </ol>
-    ${own.length === versions.length && more}
-    <${Lazy} summary="Erase versions from all disks">
+    ${shown && !shown.isMarker && html`<${ShownVersion} key=${keyOf(shown)} version=${shown} ...${shared} />`}
+    ${own.length > 0 && (versioning || own.length > 1) && html`
+      <h3>Versions</h3>
+      <ol class="history">
+        ${own.map((version) => html`<${VersionRow} key=${keyOf(version)} version=${version} isShown=${version === shown} onShow=${() => choose(version.id)} ...${shared} />`)}
+      </ol>
+      ${own.length === versions.length && more}`}
+    <button type="button" class="link danger" aria-expanded=${showsErasure} onClick=${() => setShowsErasure(!showsErasure)}>Erase versions from all disks …</button>
+    ${showsErasure && html`
       <p class="dim">After a permanent deletion, the bytes stay on the disks until they are compacted. Erasing removes them now.</p>
-      <${Versions} domain=${bucket} ...${{ path, changes, onChange }} />
-    <//>`;
+      <${Versions} domain=${bucket} ...${{ path, changes, onChange }} />`}`;
 }
 
 function Usage({ size, quota, requests }) {
@@ -169,13 +206,14 @@ function Usage({ size, quota, requests }) {
     </span>`;
 }
 
-export function Bucket({ bucket, target = '', isFolder, showsSettings, health }) {
+export function Bucket({ bucket, target = '', isFolder, showsSettings, health, onEdit }) {
   const heading = useRef();
   const [edits, setEdits] = useState(0);
   const changes = edits + useFinishedUploads();
   const { value: versioning } = useRequest(async () => textOf(parseXml(await objects.setting(bucket, 'versioning')), 'Status'), [edits, target]);
   const badge = usePublicBadge(bucket, health, [edits, target]);
   const shared = { bucket, versioning, badge, changes, onChange: () => setEdits((many) => many + 1) };
+  useEffect(() => { if (changes > 0) onEdit(); }, [changes]);
   useEffect(() => heading.current.focus(), [target, isFolder, showsSettings]);
   const parts = partsOf(target);
   const last = showsSettings ? 'Settings' : nameIn(parts.at(-1));
@@ -192,7 +230,7 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health })
         ${!showsSettings && html`<a href=${`#settings/${bucket.path}`}>Settings</a>`}
       </div>
       ${showsSettings ? html`<${Settings} health=${health} ...${shared} />`
-        : target && !isFolder ? html`<${ObjectVersions} key=${target} path=${target} ...${shared} />`
+        : target && !isFolder ? html`<${ObjectPage} key=${target} path=${target} ...${shared} />`
           : html`<${Folder} key=${target} folder=${folderOf(target)} ...${shared} />`}
     </section>`;
 }

@@ -5,6 +5,8 @@ import { count } from './format.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
 const MAX_BACKOFF_MS = 30000;
+const COPIED_MS = 2000;
+const CANCEL = 'Cancel';
 
 /**
  * Polls a request. Pauses while the page is hidden, and backs off exponentially on errors.
@@ -75,14 +77,21 @@ export const Check = ({ label, name }) => html`<label class="check"><input type=
  *
  * @param buttons the button labels, the default first
  * @param action receives the fields and the label of the pressed button, and returns the message to display
+ * @param dangerous the label of the button that exposes or destroys data
+ * @param ask receives the fields, and returns the question that the dangerous button asks first
  */
-export function Form({ label, buttons, action, children }) {
+export function Form({ label, buttons, action, dangerous, ask, children }) {
   const [status, setStatus] = useState({});
-  const submit = async (event) => {
+  const [asked, setAsked] = useState();
+  const submit = (event) => {
     event.preventDefault();
     if (status.state === 'busy') return;
     const form = event.currentTarget;
     const button = event.submitter?.value ?? buttons[0];
+    if (ask && button === dangerous) setAsked({ form, question: ask(form.elements) });
+    else run(form, button);
+  };
+  const run = async (form, button) => {
     setStatus({ state: 'busy', message: 'Working …' });
     try {
       setStatus({ state: 'done', message: await action(form.elements, button) });
@@ -92,11 +101,15 @@ export function Form({ label, buttons, action, children }) {
       setStatus({ state: 'failed', message: isKnown ? error.message : 'The node did not respond. The request may still have succeeded.' });
     }
   };
+  const styleOf = (name, i) => (name === dangerous ? `danger ${ask ? 'quiet' : ''}` : (i > 0 && buttons[0] !== CANCEL) || name === CANCEL ? 'quiet' : '');
   return html`
+    ${asked && html`
+      <${Question} label=${dangerous} isDangerous action=${() => { run(asked.form, dangerous); }} onClose=${() => setAsked()}>${asked.question}<//>`}
     <form aria-label=${label} onSubmit=${submit}>
       ${children}
       <div class="buttons">
-        ${buttons.map((name, i) => html`<button class=${i > 0 && 'quiet'} value=${name} aria-disabled=${status.state === 'busy'}>${name}</button>`)}
+        ${buttons.map((name, i) => html`
+          <button class=${styleOf(name, i)} value=${name} formnovalidate=${name === CANCEL} aria-disabled=${status.state === 'busy'}>${name}${ask && name === dangerous && ' …'}</button>`)}
         <span role="status" data-state=${status.state}>${status.message}</span>
       </div>
     </form>`;
@@ -119,19 +132,49 @@ export function Lazy({ summary, isOpen = false, children }) {
   return html`<details open=${open} onToggle=${(event) => setOpen(event.currentTarget.open)}><summary>${summary}</summary>${open && children}</details>`;
 }
 
-/** A button that asks the question in its children before it runs its action. */
-export function Confirm({ label, action, children }) {
-  const [asks, setAsks] = useState(false);
+/** A modal dialog. Its child is a function that receives the function that closes it. */
+function Dialog({ label, onClose, children }) {
   const dialog = useRef();
-  useEffect(() => dialog.current?.showModal(), [asks]);
-  const answer = async (_, button) => {
-    if (button === label) await action();
-    dialog.current?.close();
+  useEffect(() => dialog.current.showModal(), []);
+  return html`<dialog ref=${dialog} aria-label=${label} onclose=${onClose}>${children(() => dialog.current?.close())}</dialog>`;
+}
+
+/** Asks the question in its children. Cancel comes first, so that the Enter key does no harm. */
+const Question = ({ label, action, isDangerous, onClose, children }) => html`
+  <${Dialog} ...${{ label, onClose }}>${(close) => html`
+    <${Form} label=${label} buttons=${[CANCEL, label]} dangerous=${isDangerous && label}
+      action=${async (_, button) => { if (button === label) await action(); close(); }}><div>${children}</div><//>`}<//>`;
+
+/** A button that asks the question in its children before it runs its action. */
+export function Confirm({ label, isDangerous, kind = 'link', ...question }) {
+  const [asks, setAsks] = useState(false);
+  return html`
+    <button type="button" class=${`${kind} ${isDangerous ? 'danger' : ''}`} onClick=${() => setAsks(true)}>${label} …</button>
+    ${asks && html`<${Question} ...${{ label, isDangerous }} ...${question} onClose=${() => setAsks(false)} />`}`;
+}
+
+/** A button that opens a form with its children. The form closes after its action, unless that returns a message. */
+export function Prompt({ label, button, action, isDangerous, kind = 'quiet', children }) {
+  const [isOpen, setOpen] = useState(false);
+  const answer = (close) => async (fields, pressed) => (pressed === button && await action(fields)) || close();
+  return html`
+    <button type="button" class=${`${kind} ${isDangerous ? 'danger' : ''}`} onClick=${() => setOpen(true)}>${label} …</button>
+    ${isOpen && html`
+      <${Dialog} label=${label} onClose=${() => setOpen(false)}>${(close) => html`
+        <${Form} label=${label} buttons=${[button, CANCEL]} dangerous=${isDangerous && button} action=${answer(close)}><h3>${label}</h3>${children}<//>`}<//>`}`;
+}
+
+/** A text, and a button that copies it. */
+export function Copyable({ label, text }) {
+  const [result, setResult] = useState();
+  const shown = useRef();
+  const copy = async () => {
+    // Browsers offer the clipboard's API only over HTTPS and on localhost.
+    getSelection().selectAllChildren(shown.current);
+    const isCopied = await (navigator.clipboard?.writeText(text).then(() => true, () => false)) || document.execCommand('copy');
+    setResult(isCopied ? 'Copied' : 'Press Ctrl-C');
+    setTimeout(setResult, COPIED_MS);
   };
   return html`
-    <button type="button" class="link" onClick=${() => setAsks(true)}>${label} …</button>
-    ${asks && html`
-      <dialog ref=${dialog} aria-label=${label} onclose=${() => setAsks(false)}>
-        <${Form} label=${label} buttons=${['Cancel', label]} action=${answer}><div>${children}</div><//>
-      </dialog>`}`;
+    <div class="copyable"><pre ref=${shown}>${text}</pre><button type="button" class="quiet" aria-label=${`Copy ${label}`} onClick=${copy}>${result ?? 'Copy'}</button></div>`;
 }

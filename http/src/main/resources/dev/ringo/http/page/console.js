@@ -47,9 +47,9 @@ function Cluster({ health, onChoose }) {
 }
 
 function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode }) {
-  const { value: opened, at, error } = usePoll(async () => path && api.domain(path), 10000);
+  const { value: opened, at, error, refresh } = usePoll(async () => path && api.domain(path), 10000);
   if (path && !at) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
-  if (opened?.bucket) return html`<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} ...${{ target, isFolder, health }} />`;
+  if (opened?.bucket) return html`<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} onEdit=${refresh} ...${{ target, isFolder, health }} />`;
   if (opened) return html`<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
   return html`
     ${path && html`

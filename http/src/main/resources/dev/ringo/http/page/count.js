@@ -4,7 +4,7 @@ import { bytes, counted } from './format.js';
 import * as objects from './objects.js';
 import { html, useEffect, useState } from './preact.js';
 
-/** Counts some pages of 1,000 objects, and all on request. */
+/** Counts some pages of 1,000 objects, and all on request. A whole bucket has one size, which is the stored one. */
 export function ObjectCount({ bucket, prefix = '', changes, isBrief }) {
   const [maxPages, setMaxPages] = useState(isBrief ? 1 : 5);
   const [total, setTotal] = useState();
@@ -20,6 +20,6 @@ export function ObjectCount({ bucket, prefix = '', changes, isBrief }) {
     return () => abort.abort();
   }, [changes, maxPages]);
   if (!total) return '–';
-  return html`${total.next && 'at least '}${counted(total.count, 'object')}${!isBrief && html`, ${bytes(total.size)}
+  return html`${total.next && 'at least '}${counted(total.count, 'object')}${!isBrief && html`${prefix && `, ${bytes(total.size)} in this folder`}
     ${total.next && total.pages === maxPages && html`. <button type="button" class="link" onClick=${() => setMaxPages(Infinity)}>Count all</button>`}`}`;
 }

@@ -46,7 +46,8 @@ function Put({ domain, folder, path, version, onDone }) {
     return `${button === DELETE ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
   };
   return html`
-    <${Form} label="Put a value" buttons=${domain.table ? ['Set', DELETE] : ['Put']} action=${action}>
+    <${Form} label="Put a value" buttons=${domain.table ? ['Set', DELETE] : ['Put']} action=${action}
+      dangerous=${DELETE} ask=${({ key }) => html`Delete the key <bdi>${key.value}</bdi>? Its value is lost, and cannot be restored.`}>
       <h4>${domain.table ? 'Set a key' : path ? 'Add a value' : 'Put a value'}</h4>
       <${Field} label="Key"><input name="key" required autocomplete="off" spellcheck="false"
         key=${path ?? folder} defaultValue=${name} /><//>

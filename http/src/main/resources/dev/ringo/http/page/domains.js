@@ -4,7 +4,7 @@ import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
 import { Check, Field, Form, usePoll, errorMessage } from './components.js';
 import { ObjectCount } from './count.js';
-import { createBucket } from './objects.js';
+import { createBucket, setVersioning } from './objects.js';
 import { usePublicBadge } from './policy.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
@@ -21,11 +21,17 @@ export function replicasOf(domain, health) {
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
-async function create({ name, kind, replicas, partitions, everywhere, noindex, encoded }) {
+async function create({ name, kind, replicas, partitions, everywhere, noindex, encoded, versioning, lock, quota }) {
   const path = api.pathOf(name.value, encoded.checked);
   if (kind.value === 'bucket') {
-    await createBucket(path);
-    if (replicas.value) await api.setReplicas(path, replicas.value);
+    await createBucket(path, lock.checked);
+    try {
+      if (versioning.checked) await setVersioning({ path }, 'Enabled');
+      if (quota.value) await api.setQuota(path, quota.value);
+      if (replicas.value) await api.setReplicas(path, replicas.value);
+    } catch (error) {
+      throw new api.ApiError(`The bucket was created, but not with all its settings: ${errorMessage(error)}`);
+    }
     return 'Created.';
   }
   const isTable = kind.value === 'table';
@@ -50,6 +56,11 @@ const New = ({ onCreated }) => html`
         <${Field} label="Name"><input name="name" required autocomplete="off" spellcheck="false" /><//>
         <${Field} label="Kind"><select name="kind"><option value="bucket">bucket: objects, as in S3</option><option value="domain">domain: immutable values</option><option value="table">table: mutable values</option></select><//>
         <${Field} label="Replicas"><input name="replicas" type="number" min="1" max="100" placeholder="default" /><//>
+      </div>
+      <div class="fields for-bucket">
+        <${Field} label="Quota in GB"><input name="quota" type="number" min="0.001" step="any" placeholder="none" /><//>
+        <${Check} name="versioning" label="keep old versions" />
+        <${Check} name="lock" label="object lock, and versioning for good" />
       </div>
       <details>
         <summary>Advanced options</summary>

@@ -41,7 +41,15 @@ export async function list(bucket, prefix, { after = '', limit = 1000, withVersi
 
 const targetOf = ({ path, id }) => `${path}?${id ? `versionId=${id}` : ''}`;
 
-export const createBucket = (path) => request('PUT', { path }, '');
+export const createBucket = (path, hasLock) => request('PUT', { path }, '', { headers: hasLock ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {} });
+
+/** Fails unless the bucket is empty. */
+export const deleteBucket = (bucket) => request('DELETE', bucket, '');
+
+/** Stores an empty object whose key ends with a slash, as the AWS console does. */
+export const createFolder = (bucket, folder) => request('PUT', bucket, folder, { body: new Blob(), headers: { 'If-None-Match': '*' } });
+
+export const exists = async (bucket, path) => (await list(bucket, path, { limit: 1 })).versions[0]?.path === encode(decodeURIComponent(path));
 
 export const headersOf = async (bucket, version) => (await request('HEAD', bucket, targetOf(version))).headers;
 
@@ -93,6 +101,8 @@ export const setting = (bucket, name) => request('GET', bucket, `?${name}`).then
   if (error.status !== 404 || error.code === 'NoSuchBucket') throw error;
   return '';
 });
+
+export const setVersioning = (bucket, status) => configure(bucket, 'versioning', `<VersioningConfiguration>${leaf('Status', status)}</VersioningConfiguration>`);
 
 /** Replaces a setting. An empty text removes it. */
 export const configure = (bucket, name, text) => (text ? request('PUT', bucket, `?${name}`, { body: text }) : request('DELETE', bucket, `?${name}`));

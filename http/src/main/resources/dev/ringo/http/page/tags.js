@@ -1,6 +1,6 @@
 // The tags of an object's version, or of a bucket.
 
-import { Confirm, Field, Form, Lazy, errorMessage, useRequest } from './components.js';
+import { Confirm, Field, Prompt, errorMessage, useRequest } from './components.js';
 import { visible } from './format.js';
 import * as objects from './objects.js';
 import { html } from './preact.js';
@@ -20,15 +20,13 @@ export function Tags({ bucket, version = { path: '' }, changes, onChange }) {
       ${tags.map(({ key, value }) => html`
         <div class="buttons" key=${key}>
           <code>${visible(key)} = ${visible(value)}</code>
-          <${Confirm} label="Remove tag" action=${() => replace(key)}>Remove the tag <bdi>${visible(key)}</bdi>? Only the tag is lost.<//>
+          <${Confirm} label="Remove tag" isDangerous action=${() => replace(key)}>Remove the tag <bdi>${visible(key)}</bdi>? Only the tag is lost.<//>
         </div>`)}
-      <${Lazy} summary="Add or change a tag">
-        <${Form} label="Set tag" buttons=${['Set tag']} action=${({ key, value }) => replace(key.value, { key: key.value, value: value.value })}>
-          <div class="fields">
-            <${Field} label="Tag key"><input name="key" required autocomplete="off" spellcheck="false" /><//>
-            <${Field} label="Tag value"><input name="value" autocomplete="off" spellcheck="false" /><//>
-          </div>
+      <div>
+        <${Prompt} label="Add or change a tag" button="Set tag" kind="link" action=${({ key, value }) => replace(key.value, { key: key.value, value: value.value })}>
+          <${Field} label="Tag key"><input name="key" required autocomplete="off" spellcheck="false" /><//>
+          <${Field} label="Tag value"><input name="value" autocomplete="off" spellcheck="false" /><//>
         <//>
-      <//>
+      </div>
     </div>`;
 }

@@ -1,7 +1,7 @@
 // Uploads dropped or chosen files, one at a time. The queue belongs to the tab, so it continues while the user browses.
 
 import * as api from './api.js';
-import { useMore } from './components.js';
+import { Confirm, useMore } from './components.js';
 import { bytes, count, counted, nameIn } from './format.js';
 import * as objects from './objects.js';
 import { html, useEffect, useRef, useState } from './preact.js';
@@ -46,6 +46,9 @@ async function send(upload, signal) {
   upload.wasAttempted = true;
   try {
     onProgress(0);
+    // A token may have the right to add objects, but not to list them.
+    upload.wouldReplace = upload.asksToReplace && await objects.exists(upload.domain, upload.key).catch((error) => error.status !== 403 && Promise.reject(error));
+    if (upload.wouldReplace) throw new api.ApiError('An object has this name, and would be lost.');
     await (upload.domain.bucket ? objects.put(upload.domain, upload.key, upload.file, { onProgress, signal })
       : api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { isKeyUnused, onProgress, signal }));
     Object.assign(upload, { isStored: true, error: undefined });
@@ -70,8 +73,8 @@ async function drain() {
   notify();
 }
 
-function enqueue(domain, folder, files) {
-  const added = files.map(({ name, file }) => ({ domain, key: folder + api.encode(name), file, sent: 0, idempotencyKey: api.newIdempotencyKey() }));
+function enqueue(domain, folder, files, asksToReplace) {
+  const added = files.map(({ name, file }) => ({ domain, key: folder + api.encode(name), file, asksToReplace, sent: 0, idempotencyKey: api.newIdempotencyKey() }));
   // Retrying an earlier failure would hide the newer version of its file.
   const keys = new Set(added.map(({ key }) => key));
   const isSuperseded = (upload) => upload.domain.path === domain.path && keys.has(upload.key);
@@ -89,6 +92,11 @@ function cancel() {
 
 function retry() {
   uploads.forEach((upload) => Object.assign(upload, { error: undefined, sent: 0 }));
+  drain();
+}
+
+function replace() {
+  uploads.filter((upload) => upload.wouldReplace).forEach((upload) => Object.assign(upload, { error: undefined, asksToReplace: false }));
   drain();
 }
 
@@ -114,7 +122,7 @@ async function collect(source, parent, files) {
 }
 
 /** Accepts files for a folder. They can be dropped anywhere, because a near miss would make the browser open them. */
-export function DropZone({ domain, folder }) {
+export function DropZone({ domain, folder, asksToReplace }) {
   const [isOver, setOver] = useState(false);
   const [error, setError] = useState('');
   const input = useRef();
@@ -124,7 +132,7 @@ export function DropZone({ domain, folder }) {
       setError('');
       const files = [];
       for (const source of sources) await collect(source, '', files);
-      enqueue(domain, folder, files);
+      enqueue(domain, folder, files, asksToReplace);
     } catch (failure) {
       setError(failure instanceof api.ApiError ? failure.message : `Nothing was uploaded, because a file is unreadable: ${failure.message}`);
     }
@@ -152,7 +160,7 @@ export function DropZone({ domain, folder }) {
   return html`
     <div class="drop" data-over=${isOver}>
       <p>Drop files or folders to upload them to <b><bdi>${nameIn(domain.path)}/${nameIn(folder)}</bdi></b></p>
-      <button type="button" class="quiet" onClick=${() => input.current.click()}>${domain.bucket ? 'Upload' : 'Choose files'}</button>
+      <button type="button" class=${!domain.bucket && 'quiet'} onClick=${() => input.current.click()}>${domain.bucket ? 'Upload' : 'Choose files'}</button>
       <input type="file" multiple hidden ref=${input} onChange=${onChoose} />
       <p role="status" data-state="failed">${error}</p>
     </div>`;
@@ -165,6 +173,7 @@ export function Uploads() {
   if (all.length === 0) return null;
   const current = all.find(isPending);
   const stored = all.filter((upload) => upload.isStored);
+  const existing = all.filter((upload) => upload.wouldReplace).length;
   const sizeOf = (some) => some.reduce((sum, { file }) => sum + file.size, 0);
   const sent = sizeOf(stored) + (current?.sent ?? 0);
   const total = sizeOf(all.filter((upload) => !upload.error));
@@ -172,7 +181,9 @@ export function Uploads() {
     <aside class="uploads" aria-label="Uploads">
       <div class="buttons">
         <b role="status" data-state=${current ? 'busy' : failures.length > 0 ? 'failed' : 'done'}>Stored ${count(stored.length)} of ${counted(all.length, 'file')}.</b>
-        ${!current && failures.length > 0 && html`<button type="button" onClick=${retry}>Retry</button>`}
+        ${!current && all.some((upload) => upload.error && !upload.wouldReplace) && html`<button type="button" onClick=${retry}>Retry</button>`}
+        ${!current && existing > 0 && html`
+          <${Confirm} label="Replace" kind="quiet" isDangerous action=${replace}>Replace ${counted(existing, 'object')}? Their content is lost, and cannot be restored.<//>`}
         <button type="button" class="quiet" onClick=${current ? cancel : clearUploads}>${current ? 'Cancel' : 'Close'}</button>
       </div>
       ${current && html`

@@ -2,7 +2,7 @@
 
 import * as api from './api.js';
 import { bytes, counted, fileName, time, visible } from './format.js';
-import { Form, errorMessage } from './components.js';
+import { Confirm, errorMessage } from './components.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { Preview } from './preview.js';
 
@@ -21,7 +21,7 @@ function download(data, name) {
 }
 
 /** A button, because a link cannot send the token. */
-export function Download({ path, read }) {
+export function Download({ path, read, kind = 'quiet' }) {
   const [{ isBusy, error }, setState] = useState({});
   const start = async () => {
     if (isBusy) return;
@@ -34,7 +34,7 @@ export function Download({ path, read }) {
     }
   };
   return html`
-    <button type="button" class="quiet" aria-disabled=${isBusy} onClick=${start}>${isBusy ? 'Downloading …' : 'Download'}</button>
+    <button type="button" class=${kind} aria-disabled=${isBusy} onClick=${start}>${isBusy ? 'Downloading …' : 'Download'}</button>
     ${error && html`<span role="status" data-state="failed">${errorMessage(error)}</span>`}`;
 }
 
@@ -64,7 +64,6 @@ function Metadata({ version: { id, size, sha256, metadata: { type, encoding, dis
 
 function Version({ domain, path, version, isNewest, isRecent, onErased }) {
   const [showsPreview, setShowsPreview] = useState(isRecent && version.size <= MAX_AUTO_PREVIEW_BYTES);
-  const [confirms, setConfirms] = useState(false);
   const { type, encoding } = version.metadata ?? {};
   const erase = async () => {
     const isDone = await api.eraseVersion(domain, path, version);
@@ -78,13 +77,11 @@ function Version({ domain, path, version, isNewest, isRecent, onErased }) {
         <span class="dim">${[bytes(version.size), type, encoding].filter(Boolean).join(', ')}</span>
         ${!showsPreview && html`<button type="button" class="quiet" onClick=${() => setShowsPreview(true)}>Preview</button>`}
         <${Download} path=${path} read=${() => api.storedBytes(domain, path, version)} />
-        <button type="button" class="quiet" aria-expanded=${confirms} onClick=${() => setConfirms(!confirms)}>Erase version …</button>
+        <${Confirm} label="Erase version" kind="quiet" isDangerous action=${erase}>
+          Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
+          Backups need <a href="/page/guide.html?operations/erase" target="_blank">a further step</a>.
+        <//>
       </p>
-      ${confirms && html`
-        <${Form} label="Erase a version" buttons=${['Keep', 'Erase permanently']} action=${(_, button) => (button === 'Keep' ? setConfirms(false) : erase())}>
-          <div>Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
-            Backups need <a href="/page/guide.html?operations/erase" target="_blank">a further step</a>.</div>
-        <//>`}
       ${showsPreview && html`<${Preview} type=${type} read=${(maxBytes, signal) => api.decodedBytes(domain, path, version, maxBytes, signal)} />`}
       <${Metadata} version=${version} />
     </li>`;

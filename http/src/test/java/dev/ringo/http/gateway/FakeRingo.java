@@ -213,6 +213,12 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
+  public CompletionStage<PutResult> putStream(
+      DomainName domain, byte[] key, Source<ByteString, ?> value, PutOptions options) {
+    throw new UnsupportedOperationException("the gateway spools its bodies itself");
+  }
+
+  @Override
   public IncomingBlob receive(DomainName domain) throws IOException {
     return files.receive(EntryId.at(1));
   }

@@ -75,6 +75,7 @@ final class RealNode implements AutoCloseable {
     Config config =
         ConfigFactory.parseString(overrides)
             .withFallback(ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles)))
+            .withFallback(ConfigFactory.parseMap(Map.of("ringo.application-role", "")))
             .withFallback(ConfigFactory.parseString(SETTINGS))
             .withFallback(ConfigFactory.parseResources("ringo-cluster.conf"))
             .withFallback(ConfigFactory.load());

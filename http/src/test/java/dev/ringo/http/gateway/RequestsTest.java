@@ -66,6 +66,30 @@ final class RequestsTest {
     assertThat(gateway.get("/mon/data/D/" + sent + "?single").text()).isEqualTo("v");
   }
 
+  private static Reply put(String target, String value) {
+    return gateway.on(wire -> wire.request("PUT", target, value.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Test
+  void aPutTakesPlainSlashes() {
+    Reply stored = put("/mon/data/D/a/b%2Fc/", "v");
+    assertThat(stored.status()).isEqualTo(200);
+    assertThat(stored.header("content-type")).contains("application/json");
+    assertThat(stored.text()).matches("\\{\"id\":\"\\w+\",\"chunk\":.*,\"owner\":.*}");
+    assertThat(gateway.get("/mon/data/D/a%2Fb%2Fc%2F").text()).isEqualTo("1 ok v");
+  }
+
+  @Test
+  void aPutThatStoresNothingHasAnErrorStatus() {
+    Reply misspelt = put("/mon/data/misspelt/K", "v");
+    assertThat(misspelt.status()).isEqualTo(404);
+    assertThat(misspelt.text()).startsWith("{\"code\":\"no-such-domain\"");
+    for (String target : List.of("D/", "/K", "D/" + "k".repeat(4097))) {
+      isError(put("/mon/data/" + target, "v"), 400, "bad-key");
+    }
+    isError(put("/mon/data/D/%zz", "v"), 400, "bad-escape");
+  }
+
   @Test
   void everyByteMayBeInADomainAndAKey() {
     StringBuilder all = new StringBuilder();
@@ -235,7 +259,7 @@ final class RequestsTest {
   @ValueSource(strings = {"PUT", "PATCH", "OPTIONS"})
   void anotherMethodIsNotAllowed(String method) {
     try (Wire wire = gateway.connect()) {
-      Reply data = wire.request(method, "/mon/data/D/K");
+      Reply data = wire.request(method, "/mon/data/D");
       isError(data, 405, "method-not-allowed");
       assertThat(data.header("allow")).contains("GET, HEAD, POST, DELETE");
       Reply ring = wire.request(method, "/mon/ring/nodes");

@@ -14,6 +14,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -84,6 +85,10 @@ public final class ReadCommands {
     } else if (from != null || limit != null || times.isGiven()) {
       throw CommandFailure.usage(
           "--from, --limit, --since and --until are for a domain read through a gateway");
+    } else if (!Files.exists(Path.of(source.get(0)))) {
+      throw CommandFailure.usage(
+          "there is no node directory %s; 'ringo get DOMAIN KEY' prints one value"
+              .formatted(source.get(0)));
     } else {
       printFiles(Path.of(source.get(0)), DomainName.of(source.get(1)), raw);
     }

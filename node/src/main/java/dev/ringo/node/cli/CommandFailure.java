@@ -60,6 +60,11 @@ public final class CommandFailure extends RuntimeException {
     return new CommandFailure(ExitCode.USAGE, message);
   }
 
+  /** Returns the failure of a command that has only reported what it would do. */
+  public static CommandFailure unconfirmed(String action) {
+    return failed("nothing has been changed: add --yes to " + action);
+  }
+
   public static CommandFailure notFound(String message) {
     return new CommandFailure(ExitCode.NOT_FOUND, message);
   }

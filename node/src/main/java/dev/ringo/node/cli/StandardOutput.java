@@ -43,7 +43,7 @@ public final class StandardOutput extends OutputStream {
     return System.out.checkError() && isFile();
   }
 
-  public static boolean isFile() {
+  private static boolean isFile() {
     return Files.isRegularFile(Path.of("/dev/stdout"));
   }
 

@@ -45,6 +45,11 @@ public final class NodeConfig {
 
   /** Returns the configuration of a node. Fails if a {@code --set} is wrong. */
   public static Config of(NodeOptions options, Collection<String> roles) {
+    return of(options, roles, SettingsFile.read(options.configFile()));
+  }
+
+  /** Like {@link #of(NodeOptions, Collection)}, with other settings in place of the file. */
+  public static Config of(NodeOptions options, Collection<String> roles, Config file) {
     Config byOptions =
         ConfigFactory.parseMap(
             Map.of(
@@ -81,7 +86,7 @@ public final class NodeConfig {
         byOptions
             .withFallback(overrides(options.settings()))
             .withFallback(ConfigFactory.defaultOverrides())
-            .withFallback(SettingsFile.read(options.configFile()));
+            .withFallback(file);
     return withTls(withRoles(withDefaults(given, options.directory().isPresent())), options);
   }
 

@@ -198,11 +198,11 @@ final class CatCommandTest {
         });
     gateway.on("GET /mon/data/d/k?partial", 200, "1 ok v");
 
-    CommandRun get = run("get d k");
+    CommandRun get = run("get d k --all");
     assertThat(get.out()).isEqualTo("v");
     assertThat(get.err()).contains("node 7 is missing", "--partial");
     assertThat(get.code()).isOne();
-    assertThat(run("get d k --partial").code()).isZero();
+    assertThat(run("get d k --all --partial").code()).isZero();
   }
 
   private void onNewestReplicas(int status, String reply) {

@@ -4,16 +4,11 @@ import akka.Done;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.admin.ClusterStatus;
-import dev.ringo.admin.Erasures;
 import dev.ringo.client.Table;
 import dev.ringo.format.EntryId;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.maintenance.repair.Scrubber;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.Codec;
@@ -46,13 +41,8 @@ import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.DomainInfos;
-import dev.ringo.request.admin.DomainChanges;
-import dev.ringo.request.object.NativeReads;
 import dev.ringo.request.scan.DomainEnds;
 import dev.ringo.request.scan.LostEntries;
-import dev.ringo.request.table.TableClient;
-import dev.ringo.request.write.NativePuts;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
@@ -68,83 +58,55 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The client of a member, which passes each call to the service for its kind of request. */
-public final class ClusterClient extends AbstractRingoClient {
-  private final ClusterView view;
-  private final NodeRpc rpc;
-  private final Catalog catalog;
-  private final DomainInfos infos;
-  private final TableClient tables;
-  private final NativePuts puts;
-  private final NativeReads reads;
-  private final DomainChanges changes;
-  private final Erasures erasures;
-  private final ClusterStatus status;
+public class ClusterClient extends AbstractRingoClient {
+  private final ClientMember member;
 
-  public ClusterClient(
-      ClusterView view,
-      NodeRpc rpc,
-      Catalog catalog,
-      DomainInfos infos,
-      TableClient tables,
-      NativePuts puts,
-      NativeReads reads,
-      DomainChanges changes,
-      Erasures erasures,
-      ClusterStatus status) {
-    this.view = view;
-    this.rpc = rpc;
-    this.catalog = catalog;
-    this.infos = infos;
-    this.tables = tables;
-    this.puts = puts;
-    this.reads = reads;
-    this.changes = changes;
-    this.erasures = erasures;
-    this.status = status;
+  public ClusterClient(ClientMember member) {
+    this.member = member;
   }
 
   @Override
   public CompletionStage<Boolean> awaitNodes(Duration timeout) {
-    return status.awaitNodes(timeout);
+    return member.call(it -> it.status().awaitNodes(timeout));
   }
 
   @Override
   public CompletionStage<Boolean> isReady(Duration timeout) {
-    return status.isReady(timeout);
+    return member.call(it -> it.status().isReady(timeout));
   }
 
   @Override
   public boolean isInMinority() {
-    return status.isInMinority();
+    return member.services().status().isInMinority();
   }
 
   @Override
   public CompletionStage<CreateResult> create(DomainName domain, CreateOptions options) {
-    return changes.create(domain, options);
+    return member.call(it -> it.changes().create(domain, options));
   }
 
   @Override
   public CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout) {
-    return this.changes.changePolicyByName(domain, changes, timeout);
+    return member.call(it -> it.changes().changePolicyByName(domain, changes, timeout));
   }
 
   @Override
   public CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
-    return changes.replicaCount(name, timeout);
+    return member.call(it -> it.changes().replicaCount(name, timeout));
   }
 
   @Override
   public CompletionStage<ReplicaCountResult> setReplicaCount(
       DomainName name, int replicas, Duration timeout) {
-    return changes.setReplicaCount(name, replicas, timeout);
+    return member.call(it -> it.changes().setReplicaCount(name, replicas, timeout));
   }
 
   @Override
   public <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values) {
     return new ClusterTable<>(
         name,
-        tables,
+        member,
         keys,
         values,
         Duration.ofSeconds(10),
@@ -154,219 +116,228 @@ public final class ClusterClient extends AbstractRingoClient {
   @Override
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, byte[] value, PutOptions options) {
-    return puts.put(domain, key, value, options);
+    return member.call(it -> it.puts().put(domain, key, value, options));
   }
 
   @Override
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
-    return puts.put(domain, key, value, options);
+    return member.call(it -> it.puts().put(domain, key, value, options));
+  }
+
+  @Override
+  public CompletionStage<PutResult> putStream(
+      DomainName domain, byte[] key, Source<ByteString, ?> value, PutOptions options) {
+    return member.call(it -> it.puts().putStream(domain, key, value, options));
   }
 
   @Override
   public ValueLimits limits() {
-    return puts.limits();
+    return member.services().puts().limits();
   }
 
   @Override
   public IncomingBlob receive(DomainName domain) throws IOException {
-    return puts.receive(domain);
+    return member.services().puts().receive(domain);
   }
 
   @Override
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
-    return reads.stream(value, from, to);
+    return member.source(it -> it.reads().stream(value, from, to));
   }
 
   @Override
   public CompletionStage<ValueResult<byte[]>> bytes(Value value, GetOptions options) {
-    return reads.bytes(value, options);
+    return member.call(it -> it.reads().bytes(value, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return reads.get(domain, key, Mode.ALL, options);
+    return member.call(it -> it.reads().get(domain, key, Mode.ALL, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return reads.get(domain, key, Mode.FIRST, options);
+    return member.call(it -> it.reads().get(domain, key, Mode.FIRST, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getLatest(
       DomainName domain, byte[] key, GetOptions options) {
-    return reads.get(domain, key, Mode.NEWEST, options);
+    return member.call(it -> it.reads().get(domain, key, Mode.NEWEST, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return reads.getVersion(domain, key, id, options);
+    return member.call(it -> it.reads().getVersion(domain, key, id, options));
   }
 
   @Override
   public Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
-    return reads.versions(domain, key, after, options);
+    return member.source(it -> it.reads().versions(domain, key, after, options));
   }
 
   @Override
   public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
-    return erasures.erase(domain, key, timeout);
+    return member.call(it -> it.erasures().erase(domain, key, timeout));
   }
 
   @Override
   public CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
-    return erasures.eraseVersion(domain, key, version, timeout);
+    return member.call(it -> it.erasures().eraseVersion(domain, key, version, timeout));
   }
 
   @Override
   public CompletionStage<List<ErasureReport>> erasures(Duration timeout) {
-    return erasures.list(timeout);
+    return member.call(it -> it.erasures().list(timeout));
   }
 
   @Override
   public CompletionStage<KeysResult> keys(
       DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
-    return reads.keys(domain, prefix, after, max, options);
+    return member.call(it -> it.reads().keys(domain, prefix, after, max, options));
   }
 
   @Override
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int max, GetOptions options) {
-    return reads.entries(domain, scan, max, options);
+    return member.call(it -> it.reads().entries(domain, scan, max, options));
   }
 
   @Override
   public void leave() {
-    status.leave();
+    member.services().status().leave();
   }
 
   @Override
   public CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
-    return status.forget(nodes, timeout);
+    return member.call(it -> it.status().forget(nodes, timeout));
   }
 
   @Override
   public CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
-    return status.acceptLoss(name, timeout);
+    return member.call(it -> it.status().acceptLoss(name, timeout));
   }
 
   @Override
   public LeaveStatus leaveStatus() {
-    return status.leaveStatus();
+    return member.services().status().leaveStatus();
   }
 
   @Override
   public void scrub() {
-    status.scrub();
+    member.services().status().scrub();
   }
 
   @Override
   public CompletionStage<Done> discardDamage(DomainName name, Duration timeout) {
-    return status.discardDamage(name, timeout);
+    return member.call(it -> it.status().discardDamage(name, timeout));
   }
 
   @Override
   public RemovalStatus removalStatus() {
-    return status.removalStatus();
+    return member.services().status().removalStatus();
   }
 
   @Override
   public CompletionStage<Boolean> confirmTime() {
-    return status.confirmTime();
+    return member.call(it -> it.status().confirmTime());
   }
 
   @Override
   public CompletionStage<Boolean> confirmRecovery(Duration timeout) {
-    return status.confirmRecovery(timeout);
+    return member.call(it -> it.status().confirmRecovery(timeout));
   }
 
   @Override
   public CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
-    return status.scrubStatus(timeout);
+    return member.call(it -> it.status().scrubStatus(timeout));
   }
 
   @Override
   public CompletionStage<List<CatalogEntry>> domains(
       Optional<DomainName> after, int max, Duration timeout) {
-    return catalog.list(after, max, timeout);
+    return member.call(it -> it.catalog().list(after, max, timeout));
   }
 
   @Override
   public CompletionStage<Map<DomainName, DomainSize>> sizes(
       Optional<DomainName> after, DomainName last, Duration timeout) {
-    return status.sizes(after, last, timeout);
+    return member.call(it -> it.status().sizes(after, last, timeout));
   }
 
   @Override
   public CompletionStage<Map<DomainName, DomainEnd>> ends(
       List<CatalogEntry> domains, Duration timeout) {
-    return new DomainEnds(view, rpc, catalog, timeout).of(domains);
+    return member.call(
+        it -> new DomainEnds(it.view(), it.rpc(), it.catalog(), timeout).of(domains));
   }
 
   @Override
   public CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
-    return status.nodes(timeout);
+    return member.call(it -> it.status().nodes(timeout));
   }
 
   @Override
   public CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
-    return status.thisNode(timeout);
+    return member.call(it -> it.status().thisNode(timeout));
   }
 
   @Override
   public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout) {
-    return status.replicaReport(node, timeout);
+    return member.call(it -> it.status().replicaReport(node, timeout));
   }
 
   @Override
   public CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
-    return status.replicasOf(chunk, timeout);
+    return member.call(it -> it.status().replicasOf(chunk, timeout));
   }
 
   @Override
   public CompletionStage<List<ChunkStatus>> replicasOf(
       DomainName domain, ChunkSpan chunks, Duration timeout) {
-    return status.replicasOf(domain, chunks, timeout);
+    return member.call(it -> it.status().replicasOf(domain, chunks, timeout));
   }
 
   @Override
   public CompletionStage<List<NodeReport<LoadReport>>> load(
       LoadSpan span, int spans, Duration timeout) {
-    return status.load(span, spans, timeout);
+    return member.call(it -> it.status().load(span, spans, timeout));
   }
 
   @Override
   public CompletionStage<ClusterHealth> health(Duration timeout) {
-    return status.health(timeout);
+    return member.call(it -> it.status().health(timeout));
   }
 
   @Override
   public List<DomainName> publicBuckets() {
-    return catalog.publicBuckets();
+    return member.services().catalog().publicBuckets();
   }
 
   @Override
   protected CompletionStage<DeleteResult> delete(
       DomainName name, boolean isTable, Duration timeout) {
-    return changes.delete(name, isTable, timeout);
+    return member.call(it -> it.changes().delete(name, isTable, timeout));
   }
 
   @Override
   protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
-    return infos.newestChunk(domain, timeout);
+    return member.call(it -> it.infos().newestChunk(domain, timeout));
   }
 
   @Override
   protected CompletionStage<Optional<ScanCursor>> skipLostEntry(
       DomainName domain, ScanCursor from, Duration timeout) {
-    return new LostEntries(rpc, infos.chunks(), catalog.states())
-        .positionAfter(catalog.current(domain), from, timeout);
+    return member.call(
+        it ->
+            new LostEntries(it.rpc(), it.infos().chunks(), it.catalog().states())
+                .positionAfter(it.catalog().current(domain), from, timeout));
   }
 }

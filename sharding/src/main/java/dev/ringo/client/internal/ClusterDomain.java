@@ -5,6 +5,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import dev.ringo.client.Domain;
 import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
@@ -21,12 +22,14 @@ import dev.ringo.model.PutResult;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
+import dev.ringo.model.Value;
 import dev.ringo.model.ValueResult;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.Version;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -93,6 +96,39 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   @Override
   public CompletionStage<PutResult> put(K key, V value, Metadata metadata) {
     return put(key, value, puts.withMetadata(metadata));
+  }
+
+  @Override
+  public CompletionStage<PutResult> putStream(K key, Source<ByteString, ?> value) {
+    return putStream(key, value, puts);
+  }
+
+  @Override
+  public CompletionStage<PutResult> putStream(
+      K key, Source<ByteString, ?> value, PutOptions options) {
+    return RequestSender.ask(
+        () -> reader.keys().encode(key),
+        PutResult.NotStored::new,
+        bytes -> reader.client().putStream(name(), bytes, value, options));
+  }
+
+  @Override
+  public Source<ByteString, NotUsed> getStream(K key) {
+    byte[] bytes = reader.keys().encode(key);
+    return Source.lazyCompletionStage(
+            () -> reader.client().getLatest(name(), bytes, reader.options()))
+        .flatMapConcat(
+            result -> {
+              if (result instanceof ValuesResult.Failed<Value> failed) {
+                throw new ReadException(failed.failure());
+              }
+              Value value =
+                  ((ValuesResult.Found<Value>) result)
+                      .values().stream()
+                          .findFirst()
+                          .orElseThrow(() -> new NoSuchElementException("the key has no value"));
+              return reader.client().stream(value, 0, value.length());
+            });
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
   private static final int KEY_PAGE_SIZE = 10_000;
 
   private final DomainName name;
-  private final TableClient client;
+  private final ClientMember member;
   private final Codec<K> keys;
   private final Codec<V> values;
   private final Duration writeTimeout;
@@ -62,13 +62,13 @@ public final class ClusterTable<K, V> implements Table<K, V> {
 
   ClusterTable(
       DomainName name,
-      TableClient client,
+      ClientMember member,
       Codec<K> keys,
       Codec<V> values,
       Duration writeTimeout,
       GetOptions gets) {
     this.name = name;
-    this.client = client;
+    this.member = member;
     this.keys = keys;
     this.values = values;
     this.writeTimeout = writeTimeout;
@@ -82,12 +82,12 @@ public final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Table<K, V> withWriteTimeout(Duration timeout) {
-    return new ClusterTable<>(name, client, keys, values, timeout, gets);
+    return new ClusterTable<>(name, member, keys, values, timeout, gets);
   }
 
   @Override
   public Table<K, V> withGets(GetOptions options) {
-    return new ClusterTable<>(name, client, keys, values, writeTimeout, options);
+    return new ClusterTable<>(name, member, keys, values, writeTimeout, options);
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public CompletionStage<CreateTableResult> create(TableOptions options) {
-    return client.create(name, options);
+    return call(client -> client.create(name, options));
   }
 
   @Override
@@ -128,7 +128,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
     return RequestSender.ask(
         () -> keys.encode(key),
         NotFetched<V>::new,
-        bytes -> client.fetch(name, bytes, options).thenApply(this::decode));
+        bytes -> call(client -> client.fetch(name, bytes, options)).thenApply(this::decode));
   }
 
   private FetchResult<V> decode(FetchResult<byte[]> fetched) {
@@ -180,7 +180,10 @@ public final class ClusterTable<K, V> implements Table<K, V> {
     return RequestSender.ask(
         () -> Map.entry(keys.encode(key), value.map(values::encode)),
         NotWritten::new,
-        bytes -> client.write(name, bytes.getKey(), bytes.getValue(), condition, writeTimeout));
+        bytes ->
+            call(
+                client ->
+                    client.write(name, bytes.getKey(), bytes.getValue(), condition, writeTimeout)));
   }
 
   @Override
@@ -188,13 +191,22 @@ public final class ClusterTable<K, V> implements Table<K, V> {
     return RequestSender.ask(
         () -> keys.encode(key),
         NotUpdated<V>::new,
-        bytes -> client.updates().add(name, bytes, values, initial, function, writeTimeout));
+        bytes ->
+            call(
+                client ->
+                    client.updates().add(name, bytes, values, initial, function, writeTimeout)));
   }
 
   @Override
   public CompletionStage<List<WriteResult>> putAll(List<Map.Entry<K, V>> entries) {
+    List<Map.Entry<K, V>> copy = List.copyOf(entries);
+    return call(client -> putAll(client, copy));
+  }
+
+  private CompletionStage<List<WriteResult>> putAll(
+      TableClient client, List<Map.Entry<K, V>> entries) {
     long deadline = System.nanoTime() + writeTimeout.toNanos();
-    return Source.from(List.copyOf(entries))
+    return Source.from(entries)
         .map(entry -> Pair.create(entry.getKey(), entry.getValue()))
         .via(puts(PUT_ALL_PARALLELISM, () -> Duration.ofNanos(deadline - System.nanoTime())))
         .runWith(Sink.seq(), client.system())
@@ -246,7 +258,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
     return timeout.isNegative()
         ? CompletableFuture.completedFuture(
             new NotWritten(new Failure(Reason.TIMEOUT, "timed out before it was sent")))
-        : client.write(name, key, Optional.of(value), TableWrite.ALWAYS, timeout);
+        : call(client -> client.write(name, key, Optional.of(value), TableWrite.ALWAYS, timeout));
   }
 
   @Override
@@ -267,12 +279,14 @@ public final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<TableItem<K, V>, NotUsed> entries() {
-    return new TableScanStream(name, client, false, gets).items().map(this::decodeItem);
+    return source(client -> new TableScanStream(name, client, false, gets).items())
+        .map(this::decodeItem);
   }
 
   @Override
   public Source<TableItem<K, V>, NotUsed> entries(int partition) {
-    return new TableScanStream(name, client, false, gets).items(partition).map(this::decodeItem);
+    return source(client -> new TableScanStream(name, client, false, gets).items(partition))
+        .map(this::decodeItem);
   }
 
   private TableItem<K, V> decodeItem(TableItem<byte[], byte[]> item) {
@@ -284,8 +298,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<K, NotUsed> keys() {
-    return new TableScanStream(name, client, true, gets)
-        .items()
+    return source(client -> new TableScanStream(name, client, true, gets).items())
         .map(item -> TableScanStream.decode(keys, item.key(), "key", item.version()));
   }
 
@@ -333,17 +346,26 @@ public final class ClusterTable<K, V> implements Table<K, V> {
     return Paged.keys(
             after.map(keys::encode).orElse(new byte[0]),
             (int) Math.min(KEY_PAGE_SIZE, max),
-            (last, limit) -> client.keys(name, Selection.keys(begin, last), limit, gets))
+            (last, limit) ->
+                call(client -> client.keys(name, Selection.keys(begin, last), limit, gets)))
         .take(max)
         .map(key -> TableScanStream.decode(keys, key, "key", 0));
   }
 
   private <T> Source<T, NotUsed> openWatch(Function<TableWatchStream, Source<T, NotUsed>> watch) {
-    return TableWatchStream.of(name, client, gets.timeout(), watch);
+    return source(client -> TableWatchStream.of(name, client, gets.timeout(), watch));
   }
 
   @Override
   public CompletionStage<SizeResult> size() {
-    return new TableScanStream(name, client, true, gets).size();
+    return call(client -> new TableScanStream(name, client, true, gets).size());
+  }
+
+  private <T> CompletionStage<T> call(Function<TableClient, CompletionStage<T>> request) {
+    return member.call(it -> request.apply(it.tables()));
+  }
+
+  private <T> Source<T, NotUsed> source(Function<TableClient, Source<T, NotUsed>> source) {
+    return member.source(it -> source.apply(it.tables()));
   }
 }

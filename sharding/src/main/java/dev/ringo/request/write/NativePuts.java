@@ -2,6 +2,8 @@ package dev.ringo.request.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import dev.ringo.format.Metadata;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.model.Failure;
@@ -62,6 +64,15 @@ public record NativePuts(
                     options,
                     checked -> puts.put(internalName, key, value, checked, PutChecks.NONE))),
         value);
+  }
+
+  public CompletionStage<PutResult> putStream(
+      DomainName domain, byte[] key, Source<ByteString, ?> value, PutOptions options) {
+    return puts.putStream(
+        catalog.current(domain),
+        value,
+        bytes -> put(domain, key, bytes, options),
+        blob -> put(domain, key, blob, options));
   }
 
   private CompletionStage<PutResult> putNative(

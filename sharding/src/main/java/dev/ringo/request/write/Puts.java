@@ -3,6 +3,8 @@ package dev.ringo.request.write;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.BlobTransfer;
 import dev.ringo.entity.Owners;
@@ -27,6 +29,8 @@ import dev.ringo.objects.Attributes;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.blob.BlobNodes;
 import dev.ringo.replica.blob.BlobPusher;
+import dev.ringo.replica.blob.BlobSource;
+import dev.ringo.replica.blob.ClientBlobs;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
@@ -49,18 +53,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends puts to domains. Small values are sent to the owner in batches; blobs, which need a disk,
- * are first sent to the replicas as files. Thread-safe.
+ * Sends puts to domains. Small values are sent to the owner in batches; blobs, which need nodes on
+ * disk, are first sent to the replicas as files. Thread-safe.
  */
 public final class Puts {
 
   private static final Logger LOG = LoggerFactory.getLogger(Puts.class);
   private static final byte[] EMPTY = {};
+  private static final long MIN_UPLOAD_BYTES_PER_SECOND = 1 << 20;
 
   private final ActorSystem<?> system;
   private final DataTransport transport;
@@ -75,6 +81,8 @@ public final class Puts {
   private final RestoreGuard restores;
   private final ErasedKeys erased;
   private final ValueLimits limits;
+  private final ValueLimits clientLimits;
+  private final ClientBlobs clientBlobs;
   private final BlobPusher pusher;
   private final Executor disk;
   private final AtomicLong blobPuts = new AtomicLong();
@@ -107,18 +115,46 @@ public final class Puts {
     // Without a disk, each value has to fit into a message.
     this.limits =
         local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
+    clientLimits = limits.ofClient(system.settings().config().getConfig("ringo"));
+    clientBlobs = new ClientBlobs(transport, blobNodes);
+    system.getWhenTerminated().thenRun(clientBlobs::close);
     disk = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
   }
 
   ValueLimits limits() {
-    return limits;
+    return isClientOfDisks() ? clientLimits : limits;
+  }
+
+  private boolean isClientOfDisks() {
+    return view.ownNode().isEmpty()
+        && view.image().stores().stream().noneMatch(it -> it.location().isInMemory());
+  }
+
+  /** Runs a stream into memory or a file, and passes that on. Fails if the stream does. */
+  CompletionStage<PutResult> putStream(
+      DomainName domain,
+      Source<ByteString, ?> stream,
+      Function<byte[], CompletionStage<PutResult>> putInline,
+      Function<SpooledBlob, CompletionStage<PutResult>> putBlob) {
+    StreamedValue value =
+        new StreamedValue(limits(), () -> receive(domain), tooLarge("more"), Puts::notSpooled);
+    return stream
+        .mapAsync(1, bytes -> CompletableFuture.supplyAsync(() -> value.add(bytes), disk))
+        .takeWhile(isAdded -> isAdded)
+        .run(system)
+        .thenComposeAsync(end -> value.put(putInline, putBlob), disk)
+        .whenCompleteAsync((outcome, failure) -> value.close(), disk)
+        .thenApplyAsync(outcome -> outcome, system.executionContext());
   }
 
   IncomingBlob receive(DomainName domain) throws IOException {
     EntryId upload = requests.newId();
+    if (isClientOfDisks()) {
+      return clientBlobs.receive(upload);
+    }
     return local
         .blobs()
-        .orElseThrow(() -> new IOException("this node has no disk"))
+        .orElseThrow(() -> new IOException("the replicas are in memory"))
         .files()
         .receive(upload, pusher.push(upload, () -> expectedReplicas(domain)));
   }
@@ -146,7 +182,7 @@ public final class Puts {
 
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, byte[] value, PutOptions options, PutChecks checks) {
-    Optional<Failure> rejection = check(domain, key, options).or(() -> check(value));
+    Optional<Failure> rejection = check(domain, key, options).or(() -> checkLength(value.length));
     if (rejection.isEmpty() && value.length > limits.inline()) {
       long deadline = System.nanoTime() + options.timeout().toNanos();
       // Charging a blob its full length would leave no capacity for other puts.
@@ -198,10 +234,13 @@ public final class Puts {
         throw e;
       }
     } catch (IOException e) {
-      LOG.warn("a value cannot be received: {}", e.toString());
-      return CompletableFuture.completedFuture(
-          new NotStored(new Failure(Reason.FULL, "this node cannot write the value to its disk")));
+      return CompletableFuture.completedFuture(new NotStored(notSpooled(e)));
     }
+  }
+
+  private static Failure notSpooled(IOException cause) {
+    LOG.warn("a value cannot be received: {}", cause.toString());
+    return new Failure(Reason.FULL, "this node cannot write the value to its disk");
   }
 
   public void discard(SpooledBlob spooled) {
@@ -217,7 +256,7 @@ public final class Puts {
             pusher.abandon(spooled.value(), view.membership().reachable());
           }
           // If the entry may still be stored, replicas may still fetch its value.
-          if (outcome instanceof PutResult.Unknown) {
+          if (outcome instanceof PutResult.Unknown && local.blobs().isPresent()) {
             spooled.listener().onEnd();
           } else {
             disk.execute(spooled::delete);
@@ -250,7 +289,7 @@ public final class Puts {
             key,
             value.link(),
             value.length(),
-            options);
+            local.blobs().isPresent() ? options : withUploadTime(options, value));
     transfer(domain, spooled, put.deadlineNanos(), put.result())
         .thenAccept(
             failure -> {
@@ -270,6 +309,12 @@ public final class Puts {
                 retain(spooled, domain, key, put.id());
               }
             });
+  }
+
+  /** A node sends a blob while it receives it, but a client begins only now. */
+  private static PutOptions withUploadTime(PutOptions options, BlobRef value) {
+    return options.withTimeout(
+        options.timeout().plusSeconds(value.length() / MIN_UPLOAD_BYTES_PER_SECOND));
   }
 
   /**
@@ -323,7 +368,9 @@ public final class Puts {
                 domain,
                 chunks.of(domain) - 1,
                 spooled.value(),
-                view.ownNode().orElseThrow(),
+                view.ownNode()
+                    .map(BlobSource::on)
+                    .orElseGet(() -> clientBlobs.upload(spooled, put)),
                 deadlineNanos),
             outcome::complete),
         "ringo-large-put-" + blobPuts.incrementAndGet(),
@@ -467,13 +514,17 @@ public final class Puts {
         .or(() -> chunks.checkIsDomain(domain));
   }
 
-  private Optional<Failure> check(byte[] value) {
-    return value.length <= limits.max()
+  private Optional<Failure> checkLength(long length) {
+    return length <= limits.max() || length <= limits().max()
         ? Optional.empty()
-        : Optional.of(
-            new Failure(
-                Reason.INVALID,
-                "a value may have at most %s bytes (ringo.value.max), not %s"
-                    .formatted(limits.max(), value.length)));
+        : Optional.of(tooLarge(Long.toString(length)));
+  }
+
+  private Failure tooLarge(String length) {
+    String setting = isClientOfDisks() ? "ringo.client.max-value-size" : "ringo.value.max";
+    return new Failure(
+        Reason.INVALID,
+        "a value may have at most %s bytes (%s), not %s"
+            .formatted(limits().max(), setting, length));
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.testkit.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.NotUsed;
@@ -11,8 +12,11 @@ import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.RingoConnection;
 import dev.ringo.client.Table;
 import dev.ringo.model.Codec;
 import dev.ringo.model.CreateResult;
@@ -73,18 +77,29 @@ final class JavaClientExamplesIT {
   private static final Instant NOW = Instant.parse("2026-11-22T06:00:00Z");
 
   @AutoClose private static RingoCluster cluster;
+  @AutoClose private static RingoConnection connection;
 
   @BeforeAll
   static void start() {
     cluster = RingoCluster.start(3);
+    connection = connect(cluster.seeds());
   }
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private static Domain<String, Reading> readings(ActorSystem<?> system) {
-    RingoClient ringo = RingoClient.get(system);
+  private static RingoConnection connect(String... seeds) {
+    RingoConnection ringo = RingoClient.connect(seeds);
+    return ringo;
+  }
+
+  private static RingoConnection connectOverTls() {
+    Config tls = ConfigFactory.parseMap(Map.of("ringo.tls.directory", "/etc/ringo/tls"));
+    return RingoClient.connect(tls, "10.0.0.1:25520", "10.0.0.2:25520");
+  }
+
+  private static Domain<String, Reading> readings(RingoClient ringo) {
     Domain<String, Reading> readings =
         ringo.domain("readings", Codec.utf8(), Codec.json(Reading.class));
     return readings;
@@ -180,9 +195,14 @@ final class JavaClientExamplesIT {
   }
 
   @Test
+  void theExampleOfTlsNeedsItsCertificates() {
+    assertThatThrownBy(JavaClientExamplesIT::connectOverTls).hasMessageContaining("/etc/ringo/tls");
+  }
+
+  @Test
   void theExamplesDoWhatThePageSays() throws Exception {
     ActorSystem<?> system = cluster.system(0);
-    Domain<String, Reading> readings = readings(system);
+    Domain<String, Reading> readings = readings(connection);
 
     CreateResult created = await(readings.create());
     PutResult put = await(readings.put("cellar", new Reading(11.5, NOW)));

@@ -24,6 +24,7 @@ final class JavaClientPageTest {
   private static final List<Path> ORIGINALS =
       List.of(
           SOURCES.resolve("JavaClientExamplesIT.java"),
+          SOURCES.resolve("ApplicationsIT.java"),
           SOURCES.resolve("VisitArchive.java"),
           Path.of("src", "test", "resources", "visit-archive.conf"),
           Path.of("src", "test", "resources", "encrypted-member.conf"));

@@ -57,7 +57,8 @@ final class VisitArchiveIT {
   }
 
   private static Config application(Config joining, List<String> roles) {
-    return ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles))
+    List<String> all = Stream.concat(Stream.of("application"), roles.stream()).toList();
+    return ConfigFactory.parseMap(Map.of("akka.cluster.roles", all))
         .withFallback(joining)
         .withFallback(ConfigFactory.parseResources("visit-archive.conf"))
         .withFallback(ConfigFactory.load())

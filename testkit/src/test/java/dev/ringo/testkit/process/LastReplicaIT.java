@@ -126,8 +126,14 @@ final class LastReplicaIT {
     assertThat(await("GET", PRICE + "?partial", "", 200).body()).isEqualTo("old");
     assertThat(ringo("get", "letters", "last", "--single")).startsWith("xxx");
     await("GET", "/mon/data/letters/mistake?partial", "", 503);
-    assertThat(ringo("forget", name(lost.get(0)), name(lost.get(1))))
-        .contains("may lose its last writes", "revoked token", "Nothing has been changed");
+    Run unconfirmed =
+        Awaitility.await("the forecast")
+            .atMost(LIMIT)
+            .until(
+                () -> run("forget", name(lost.get(0)), name(lost.get(1))),
+                it -> !it.out().isEmpty());
+    assertThat(unconfirmed.exitCode()).isOne();
+    assertThat(unconfirmed.out()).contains("may lose its last writes", "revoked token");
     assertThat(start).isNotDone();
     ringo("forget", name(lost.get(0)), name(lost.get(1)), "--yes");
     target = start.join();

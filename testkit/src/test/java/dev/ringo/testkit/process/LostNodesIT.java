@@ -182,7 +182,7 @@ final class LostNodesIT {
   private static String forget(List<ProcessNode> lost, ProcessNode left, String... options) {
     Stream<String> names = lost.stream().map(node -> "ringo-" + node.id() + "@127.0.0.1");
     return ringo(
-        0,
+        List.of(options).contains("--yes") ? 0 : 1,
         Stream.of(
                 Stream.of("forget", "--url", left.gateway().toString()), names, Stream.of(options))
             .flatMap(words -> words)

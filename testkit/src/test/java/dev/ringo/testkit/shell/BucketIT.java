@@ -140,7 +140,7 @@ final class BucketIT {
       assertThat(run("backup", BUCKET, "--keep", "1")).contains("1 entries read");
       assertThat(run("verify-backup", BUCKET)).isEqualTo("intact: 1 backups, 2 objects\n");
       run("restore", BUCKET, "archive", "--as", "restored");
-      assertThat(run("get", "restored", "greeting")).isEqualTo("hello\nagain\n");
+      assertThat(run("get", "restored", "greeting", "--all")).isEqualTo("hello\nagain\n");
       aSecondBackupIsRefusedWhileOneIsInFlight();
       environment.put("AWS_SECRET_ACCESS_KEY", "wrong");
       try (Launcher refused = Launcher.start(environment, directory, "backups", BUCKET)) {

@@ -58,7 +58,7 @@ final class OutsideProjectIT {
       }
       """;
 
-  /** Shared by both projects, so that most artifacts are fetched only once. */
+  /** Shared by all projects, so that most artifacts are fetched only once. */
   @TempDir private static Path repository;
 
   @TempDir private Path project;
@@ -95,21 +95,49 @@ final class OutsideProjectIT {
     for (int port : PORTS) {
       ports.put(port, PortRange.firstOf(3));
     }
+    try (Launcher nodes = startNodes(ports)) {
+      nodes.awaitOut("pid");
+      follow(page, ports);
+    }
+  }
+
+  @Test
+  void theEmbeddedNodeRunsAsItStandsOnItsPage() throws Exception {
+    write(POM, PageExample.filesOf(page("getting-started/start-java.md")).get(POM));
+    follow(page("guides/embed.md"), Map.of(25530, PortRange.firstOf(1)));
+  }
+
+  @Test
+  void theTestOfAnApplicationRunsAsItStandsOnItsPage() throws Exception {
+    String page = page("guides/test-your-application.md");
+    assertThat(page).contains("install -DskipTests -pl testkit -am");
+    follow(page, Map.of());
+    assertThat(project.resolve("target/surefire-reports/NotesTest.txt"))
+        .content()
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    assertThat(project.resolve("target/surefire-reports/TEST-NotesTest.xml"))
+        .content()
+        .as("the class path")
+        .contains("ringo-testkit")
+        .doesNotContain("awssdk", "parquet");
+  }
+
+  /** Writes the files of a page, and runs its commands that follow the installation of Ringo. */
+  private void follow(String page, Map<Integer, Integer> ports) throws Exception {
     for (Map.Entry<String, String> file : PageExample.filesOf(page).entrySet()) {
       write(file.getKey(), withPorts(file.getValue(), ports));
     }
-    try (Launcher nodes = startNodes(ports)) {
-      nodes.awaitOut("pid");
-      List<PageExample> examples =
-          PageExample.of(page).stream()
-              .dropWhile(example -> !example.command().equals(MAVEN))
-              .toList();
-      assertThat(examples).hasSizeGreaterThan(2);
-      for (PageExample example : examples) {
-        assertThat(run(withPorts(example.command(), ports)))
-            .as(example.command())
-            .isEqualTo(example.output());
-      }
+    List<PageExample> examples =
+        PageExample.of(page).stream()
+            .dropWhile(example -> !example.command().startsWith("mvn -q install"))
+            .skip(1)
+            .toList();
+    assertThat(examples).isNotEmpty();
+    for (PageExample example : examples) {
+      List<String> printed = run(withPorts(example.command(), ports));
+      assertThat(OutputMatcher.stable(printed, example.output()))
+          .as(example.command())
+          .isEqualTo(OutputMatcher.stable(example.output()));
     }
   }
 
@@ -126,7 +154,7 @@ final class OutsideProjectIT {
   private static String withPorts(String text, Map<Integer, Integer> ports) {
     String translated = text;
     for (Map.Entry<Integer, Integer> port : ports.entrySet()) {
-      translated = translated.replace(":" + port.getKey(), ":" + port.getValue());
+      translated = translated.replace(port.getKey().toString(), port.getValue().toString());
     }
     return translated;
   }
@@ -177,7 +205,7 @@ final class OutsideProjectIT {
   private List<String> run(String command) throws Exception {
     Path out = project.resolve(OUT);
     Path errors = project.resolve(ERRORS);
-    List<String> words = new ArrayList<>(List.of(command.split(" ")));
+    List<String> words = new ArrayList<>(List.of(command.replace("'", "").split(" ")));
     if (command.startsWith("mvn ")) {
       words.addAll(List.of("-B", "-Dstyle.color=never", "-Dmaven.repo.local=" + repository));
       Path settings = Path.of(System.getProperty("ringo.maven.settings", ""));

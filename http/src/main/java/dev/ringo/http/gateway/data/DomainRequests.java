@@ -109,13 +109,15 @@ public final class DomainRequests {
     }
     String[] parts = call.partsAfter(call.dataPrefix() + "/");
     if (!call.isGet()) {
-      EntityTag.checkDomainWrite(call, isPost && parts.length > 1);
+      EntityTag.checkDomainWrite(call, (isPost || call.is(HttpMethods.PUT)) && parts.length > 1);
     }
     if (call.is(HttpMethods.DELETE)) {
       ErasureRequests.checkScope(call);
     }
     Optional<DomainName> domain = call.name("domain", parts[0]);
-    if (domain.isEmpty()) {
+    if (call.is(HttpMethods.PUT)) {
+      return put(call, domain, parts[1]);
+    } else if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
     } else if (parts.length > 1) {
       return keyed(call, domain.get(), parts[1]);
@@ -166,7 +168,9 @@ public final class DomainRequests {
     if (call.is(HttpMethods.DELETE)) {
       return erasures.erase(call, domain, key);
     }
-    return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
+    return call.is(HttpMethods.POST)
+        ? put(call, domain, key, DomainRequests::posted)
+        : get(call, domain, key);
   }
 
   /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
@@ -231,7 +235,20 @@ public final class DomainRequests {
     return call.header(UNUSED_KEY).equals(Optional.of("true")) ? options.withUnusedKey() : options;
   }
 
-  private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
+  /** The Erlang gateway had no PUT, so it takes plain slashes and has ordinary statuses. */
+  private Operation put(Call call, Optional<DomainName> domain, String keyPart) {
+    byte[] key = call.key(keyPart).orElse(new byte[0]);
+    if (domain.isEmpty() || key.length == 0 || key.length > Frame.MAX_KEY_BYTES) {
+      return Operation.reply(
+          ErrorCode.BAD_KEY.reply(
+              "Name a domain, and a key of 1 to %d bytes: PUT %s/<domain>/<key>."
+                  .formatted(Frame.MAX_KEY_BYTES, Call.DOMAINS)));
+    }
+    return put(call, domain.get(), key, result -> Replies.asJson(stored(result)));
+  }
+
+  private Operation.OnBody put(
+      Call call, DomainName domain, byte[] key, Function<PutResult, HttpResponse> reply) {
     PutOptions fresh = putOptions(call).withMetadata(MetadataHeaders.of(call));
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
@@ -247,7 +264,7 @@ public final class DomainRequests {
                             client.put(
                                 domain, key, file, optionsFor(call, once, file.value().length())))
                     .orElseGet(() -> client.put(domain, key, upload.bytes(), once))
-                    .thenApply(DomainRequests::stored));
+                    .thenApply(reply));
   }
 
   /** Adds time for a blob, unless the client sets a timeout. */
@@ -260,6 +277,28 @@ public final class DomainRequests {
   }
 
   private static HttpResponse stored(PutResult result) {
+    if (result instanceof Stored stored) {
+      return Replies.ok(
+          Replies.object(
+              "id", stored.entry().toString(),
+              "chunk", stored.chunk().toString(),
+              "owner", stored.owner().toString()));
+    } else if (result instanceof NotStored not) {
+      Failure failure = not.failure();
+      return switch (failure.reason()) {
+        case NO_SUCH_DOMAIN -> Failures.coded(failure);
+        case TIMEOUT -> Replies.notStored(ErrorCode.UNAVAILABLE.reply(failure.message()));
+        default -> Replies.notStored(Failures.coded(failure));
+      };
+    }
+    return Replies.unknown(
+        ErrorCode.OUTCOME_UNKNOWN.reply(
+            "The value may have been stored, or may still be stored later. To store it only once,"
+                + " send a put and its retries with the same Idempotency-Key."));
+  }
+
+  /** Returns the reply of the Erlang gateway, which has the status 200 even without the domain. */
+  private static HttpResponse posted(PutResult result) {
     if (result instanceof Stored stored) {
       return Replies.ok(Replies.stored(stored));
     } else if (result instanceof NotStored not) {

@@ -374,7 +374,7 @@ public final class ClusterCommands {
     printNames("To lose nothing, bring back", health.losses().awaitedNodes());
     System.out.println(
         "For 'ringo salvage', keep the directories of all nodes, with their quarantined replicas.");
-    System.out.println("Nothing has been changed. Add --yes to accept the loss.");
+    throw CommandFailure.unconfirmed("accept the loss");
   }
 
   private static void printOffline(HealthReply.OfflineChunks offline) {
@@ -439,8 +439,7 @@ public final class ClusterCommands {
     if (!confirmed) {
       System.out.println(
           "This is final: the cluster will refuse their directories. Make sure that they are shut down.");
-      System.out.println("Nothing has been changed. Add --yes to continue without them.");
-      return;
+      throw CommandFailure.unconfirmed("continue without them");
     }
     gateway
         .post("/mon/ring/forget?name=" + PercentEncoding.encode(String.join(",", nodes)))

@@ -99,7 +99,9 @@ public final class DomainCommands {
     deletePath(Paths.domain(domain), confirmed, gateway, json);
   }
 
-  /** Deletes a domain or table, given its path. Without a confirmation, only prints the loss. */
+  /**
+   * Deletes a domain or table, given its path. Without a confirmation, prints the loss and fails.
+   */
   public static void deletePath(
       String path, boolean confirmed, GatewayClient gateway, JsonOption json) throws IOException {
     if (confirmed) {
@@ -124,12 +126,12 @@ public final class DomainCommands {
       }
     }
     json.report(
-        ("%s entries of %s bytes would be lost. Nothing has been changed: --yes deletes"
-                + " them permanently.")
+        "%s entries of %s bytes would be lost."
             .formatted(
                 found.entries().map(String::valueOf).orElse("?"),
                 found.size().map(String::valueOf).orElse("?")),
         ReplyJson.fields(found));
+    throw CommandFailure.unconfirmed("delete them permanently");
   }
 
   private static Optional<DomainLine> find(String path, String query, GatewayClient gateway) {
@@ -223,15 +225,18 @@ public final class DomainCommands {
 
   private static final class OutputFormat {
 
-    @Option(names = "--single", description = "The first value only, its bytes and nothing else.")
+    @Option(names = "--all", description = "All values in the order of their puts, a line each.")
+    private boolean all;
+
+    @Option(names = "--single", description = "The first value.")
     private boolean single;
 
     @Option(
         names = "--raw",
-        description = "As the gateway writes them: '<length> ok <bytes>' for each.")
+        description = "All values as the gateway writes them: '<length> ok <bytes>' for each.")
     private boolean raw;
 
-    @Option(names = "--latest", description = "The newest value only, its bytes and nothing else.")
+    @Option(names = "--latest", description = "The newest value, which is the default.")
     private boolean latest;
 
     @Option(
@@ -245,19 +250,18 @@ public final class DomainCommands {
       if (version != null) {
         return "&version=" + Paths.encode("version", version);
       }
-      return latest ? "&latest" : single ? "&single" : "";
+      return all || raw ? "" : single ? "&single" : "&latest";
     }
   }
 
   @Command(
       name = "get",
       description =
-          "Prints the values of a key in the order of their puts, a line each. In a bucket, prints the current object. --json adds the id"
-              + " and time of each entry.",
+          "Prints the newest value of a key. A file or pipe gets its exact bytes. --json adds its id and time.",
       footer = {
         "  ringo get archive greeting",
-        "  ringo get archive photo --latest > photo.jpg",
-        "  ringo get archive greeting --since 2026-12-01T08:00:00Z",
+        "  ringo get archive photo > photo.jpg",
+        "  ringo get archive greeting --all --since 2026-12-01T08:00:00Z",
         "  ringo get archive greeting --json | jq -r '.value | @base64d'"
       })
   static void get(
@@ -273,11 +277,7 @@ public final class DomainCommands {
     if (json.isEnabled() && raw) {
       throw CommandFailure.usage("--json and --raw cannot be combined");
     }
-    boolean namesVersion = format != null && (format.latest || format.version != null);
-    String selection =
-        !namesVersion && times.query().isEmpty() && isBucket(domain, gateway)
-            ? "&latest"
-            : format == null ? "" : format.selection();
+    String selection = format == null ? "&latest" : format.selection();
     boolean single = !selection.isEmpty();
 
     String query = selection + times.query() + partial.query();
@@ -301,7 +301,7 @@ public final class DomainCommands {
         Values.copyLines(body, out);
       } else if (single || raw) {
         body.transferTo(out);
-        if (json.isEnabled()) {
+        if (json.isEnabled() || StandardOutput.isTerminal()) {
           out.write('\n');
         }
       } else {
@@ -323,7 +323,7 @@ public final class DomainCommands {
   @Command(
       name = "head",
       description =
-          "Prints the size, id and time of a key's first value. Exits with 5 if the key has"
+          "Prints the size, id and time of a key's newest value. Exits with 5 if the key has"
               + " no values.",
       footer = {
         "  ringo head archive greeting",
@@ -334,7 +334,7 @@ public final class DomainCommands {
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
-    Request request = gateway.request("HEAD", Paths.item(domain, key) + "?single");
+    Request request = gateway.request("HEAD", Paths.item(domain, key) + "?latest");
     request.text();
     String tag = request.header("ETag");
     Instant time =
@@ -358,12 +358,54 @@ public final class DomainCommands {
   }
 
   @Command(
+      name = "rm",
+      description =
+          "Deletes an object, as S3 does. With versioning, and in a domain, a delete marker hides it,"
+              + " and its versions stay. Exits with 5 if there is no such object.",
+      footer = "  ringo rm photos 2026/beach.jpg")
+  static void rm(
+      @Parameters(paramLabel = "BUCKET", description = "A bucket or domain.") String bucket,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    // S3 reports success for a missing key. A token may have the right to delete, but not to read.
+    Request current = gateway.request("HEAD", Paths.item(bucket, key) + "?latest");
+    if (!current.isFound()) {
+      String missing = String.valueOf(current.header("Ringo-Result"));
+      throw Reply.failure(missing, "there is no such object", false);
+    }
+    Request deletion =
+        gateway.request("DELETE", Paths.object(bucket, key)).with("Ringo-Command", "s3");
+    deletion.text();
+    boolean isMarker = "true".equals(deletion.header("x-amz-delete-marker"));
+    json.report(
+        isMarker ? "deleted; its versions stay until 'ringo erase' removes them" : "deleted",
+        Json.object("deleted", key, "delete_marker", isMarker));
+  }
+
+  @Command(
       name = "ls",
       description =
-          "Prints the names of all domains. Those that are not printable are percent-encoded.",
-      footer = {"  ringo ls", "  ringo ls --json | jq -r 'select(.replicas < 3).domain'"})
-  static void ls(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
-    print(gateway, false, json);
+          "Prints the names of all buckets and domains, or the keys of one. Those that are not"
+              + " printable are percent-encoded. 'ringo keys' has more options.",
+      footer = {
+        "  ringo ls",
+        "  ringo ls photos 2026/",
+        "  ringo ls --json | jq -r 'select(.replicas < 3).domain'"
+      })
+  static void ls(
+      @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "A bucket or domain.")
+          String bucket,
+      @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KeyOptions.PREFIX)
+          String prefix,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    if (bucket == null) {
+      print(gateway, false, json);
+    } else {
+      printKeys(gateway.get(Paths.domain(bucket) + new KeyOptions().query(prefix)), json);
+    }
   }
 
   public static void print(GatewayClient gateway, boolean tables, JsonOption json)
@@ -419,14 +461,5 @@ public final class DomainCommands {
   private static String keyIn(String line) {
     KeyLine key = Reply.as(line, KeyLine.class);
     return Paths.display(key.key(), key.path());
-  }
-
-  /** The one field of a {@link DomainLine} that a get needs; null for false. */
-  public record Kind(Boolean bucket) {}
-
-  /** Avoids {@link Reply#as}, because loading Jackson's databind would slow down every get. */
-  private static boolean isBucket(String domain, GatewayClient gateway) throws IOException {
-    String lines = gateway.get(Paths.listingOf(domain)).text();
-    return Boolean.TRUE.equals(Json.read(lines, Kind.class).bucket());
   }
 }

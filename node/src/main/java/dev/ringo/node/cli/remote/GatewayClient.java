@@ -29,9 +29,9 @@ public final class GatewayClient {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      defaultValue = "${env:RINGO_URL:-http://127.0.0.1:15000}",
+      defaultValue = "${env:RINGO_URL}",
       description =
-          "The gateway, or several separated by commas (RINGO_URL, or else"
+          "The gateway, or several separated by commas (RINGO_URL, or else the installed node, or else"
               + " http://127.0.0.1:15000).")
   private String url;
 
@@ -48,7 +48,7 @@ public final class GatewayClient {
       defaultValue = "${env:RINGO_CA}",
       description =
           "The certificate authority of an https gateway, as in the nodes' ca.crt (RINGO_CA, or else"
-              + " those of the JDK).")
+              + " that of the installed node, or else those of the JDK).")
   private Optional<Path> caFile = Optional.empty();
 
   /** Null until the first request, as the options are set after construction. */
@@ -104,6 +104,7 @@ public final class GatewayClient {
 
   /** Returns the context that trusts {@code --ca}, or else the JDK's authorities. */
   public SSLContext trust() throws IOException {
+    selector();
     try {
       return caFile.isEmpty()
           ? SSLContext.getDefault()
@@ -115,14 +116,21 @@ public final class GatewayClient {
 
   private synchronized GatewaySelector selector() {
     if (selector == null) {
-      selector = new GatewaySelector(Stream.of(url.split(",", -1)).map(this::gateway).toList());
+      if (url == null) {
+        url = InstalledNode.find().map(InstalledNode::url).orElse(InstalledNode.DEFAULT_URL);
+      }
+      List<URI> gateways = Stream.of(url.split(",", -1)).map(this::gateway).toList();
+      if (caFile.isEmpty() && url.contains("https:")) {
+        caFile = InstalledNode.find().flatMap(node -> node.authorityOf(gateways));
+      }
+      selector = new GatewaySelector(gateways);
     }
     return selector;
   }
 
   /** Fails if the options name several gateways, for a command that is for one node. */
   void requireOne() {
-    if (url.indexOf(',') >= 0) {
+    if (url != null && url.indexOf(',') >= 0) {
       throw CommandFailure.usage("--url " + url + ": specify a single node for this command");
     }
   }

@@ -17,6 +17,8 @@ public final class Paths {
 
   public static final String RETENTION = "/mon/retention/";
 
+  static final String S3 = "/mon/s3/";
+
   private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   private Paths() {}
@@ -48,6 +50,11 @@ public final class Paths {
 
   public static String item(String domain, String key) {
     return domain(domain) + "/" + encode("key", key);
+  }
+
+  /** Returns the path of an object's S3 operations. */
+  static String object(String bucket, String key) {
+    return S3 + encode("bucket's name", bucket) + "/" + encode("key", key);
   }
 
   /** Returns the path at which a deletion never erases more than one version. */

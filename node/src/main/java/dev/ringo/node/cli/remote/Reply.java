@@ -62,10 +62,12 @@ public final class Reply {
         .toList();
   }
 
-  /** Returns the message of an error, which is plain text, a JSON string or a JSON object. */
+  /** Returns the message of an error, which is plain text, JSON, or a document of the S3 API. */
   static String message(String error) {
     if (error.startsWith("\"")) {
       return String.valueOf(parse(error));
+    } else if (error.startsWith("<?xml")) {
+      return error.replaceAll("(?s).*<Message>|</Message>.*", "").replace("&apos;", "'");
     }
     return error.startsWith("{") ? as(error, Problem.class).message().orElse(error) : error;
   }
@@ -97,6 +99,10 @@ public final class Reply {
           CommandFailure.notFound(
               "there is no such table: list tables with 'ringo table ls', or create one with"
                   + " 'ringo table create'");
+      case "is-a-table" -> CommandFailure.failed("this name belongs to a table: use 'ringo table'");
+      case "is-a-domain" ->
+          CommandFailure.failed(
+              "this name belongs to a bucket or domain: use the commands without 'table'");
       case "no-such-key" -> CommandFailure.notFound("the key has no values");
       case "version-conflict", "key-exists", "token-exists" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);

@@ -48,6 +48,7 @@ public final class Request {
 
   private final GatewayTransport transport;
   private final URI base;
+  private final boolean isForS3;
   private GatewayRequest request;
   private Duration idleTimeout = IDLE_TIMEOUT;
   private Runnable onBroken = () -> {};
@@ -61,6 +62,7 @@ public final class Request {
   Request(GatewayTransport transport, String method, URI base, String path) {
     this.transport = transport;
     this.base = base;
+    isForS3 = path.startsWith(Paths.S3);
     request = GatewayRequest.of(method, path);
   }
 
@@ -139,6 +141,11 @@ public final class Request {
     try {
       GatewayResponse received =
           transport.send(base, request.withBody(new RequestBody(length, body)), idleTimeout);
+      if (!isForS3 && received.header("x-amz-request-id").isPresent()) {
+        received.close();
+        throw CommandFailure.usage(
+            base + " is an S3 port: commands need a node's HTTP port, which is 15000 by default");
+      }
       response = Optional.of(received);
       outcomeUnknown = received.header("Ringo-Result").orElse("").equals("unknown");
       return this;

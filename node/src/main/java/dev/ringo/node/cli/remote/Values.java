@@ -25,9 +25,6 @@ final class Values {
     ValueListDecoder values = new ValueListDecoder(from);
     try {
       for (boolean isFirst = true; values.transferNext(out); isFirst = false) {
-        if (isFirst && hasMore(from) && StandardOutput.isFile()) {
-          System.err.println("ringo get: writing several values; --latest writes only the newest");
-        }
         if (!isFirst || hasMore(from) || StandardOutput.isTerminal()) {
           out.write('\n');
         }

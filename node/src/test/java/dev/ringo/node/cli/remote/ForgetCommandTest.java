@@ -26,8 +26,8 @@ final class ForgetCommandTest {
   void nothingIsLostOnlyIfThatIsKnown(String health, String forecast) {
     gateway.on("GET /mon/ring/health", 200, FakeReplies.health(health.replace('\'', '"')));
     CommandRun run = CommandRun.of("forget", "lost@h", "--url", gateway.url());
-    assertThat(run.err()).isEmpty();
-
+    assertThat(run.code()).isOne();
+    assertThat(run.err()).contains("nothing has been changed: add --yes");
     assertThat(run.out().lines())
         .filteredOn(line -> line.startsWith("  "))
         .singleElement()
@@ -45,8 +45,11 @@ final class ForgetCommandTest {
             {"unavailable_domains":["d"],"awaited_nodes":["lost@h"],
              "offline_chunks":[{"name":"d","chunks":3,"missing":1,"undecodable":2}]}
             """));
-    assertThat(CommandRun.of("accept-loss", "d", "--url", gateway.url()).out())
-        .contains("bring back: lost@h", "Nothing has been changed")
+    CommandRun unconfirmed = CommandRun.of("accept-loss", "d", "--url", gateway.url());
+    assertThat(unconfirmed.code()).isOne();
+    assertThat(unconfirmed.err()).contains("nothing has been changed");
+    assertThat(unconfirmed.out())
+        .contains("bring back: lost@h")
         .contains(
             "offline chunks: 3",
             "any readable replica: 1",

@@ -155,17 +155,16 @@ final class ListingCommandsTest {
 
   @Test
   void aTimeRangeIsPassedToTheGateway() {
-    gateway.on("GET /mon/data/d/k?since=2026-12-01T08%3A00%3A00Z&until=9", 200, "2 ok hi");
+    gateway.on("GET /mon/data/d/k?latest&since=2026-12-01T08%3A00%3A00Z&until=9", 200, "hi");
     assertThat(run("get d k --since 2026-12-01T08:00:00Z --until 9").out()).isEqualTo("hi");
   }
 
   @Test
   void oneValueIsWrittenExactlyAndSeveralAsLines() {
-    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     gateway.on("GET /mon/data/d/k", 200, "3 ok hi\n");
-    assertThat(run("get d k").out()).isEqualTo("hi\n");
+    assertThat(run("get d k --all").out()).isEqualTo("hi\n");
     gateway.on("GET /mon/data/d/k", 200, "0 ok 1 ok b");
-    assertThat(run("get d k").out()).isEqualTo("\nb\n");
+    assertThat(run("get d k --all").out()).isEqualTo("\nb\n");
   }
 
   @Test
@@ -176,7 +175,7 @@ final class ListingCommandsTest {
             404,
             "{\"code\":\"no-such-domain\",\"message\":\"There is no such domain.\"}")
         .on(
-            "HEAD /mon/data/d/none?single",
+            "HEAD /mon/data/d/none?latest",
             exchange -> {
               exchange.getResponseHeaders().set("Ringo-Result", "no-such-key");
               exchange.sendResponseHeaders(404, -1);
@@ -191,30 +190,28 @@ final class ListingCommandsTest {
 
   @Test
   void getForProgramsPrintsTheGatewaysLinesToTheirEnd() {
-    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     String values =
         """
         {"id":"A1","time":1,"size":1,"value":"eA=="}
         {"id":"A2","time":2,"size":0,"value":""}
         """;
     gateway.on("GET /mon/data/d/k", 200, values + "{\"end\":true,\"values\":2}\n");
-    assertThat(run("get d k --json").out()).isEqualTo(values);
+    assertThat(run("get d k --all --json").out()).isEqualTo(values);
     gateway.on("GET /mon/data/d/k", 200, values);
-    CommandRun cut = run("get d k --json");
+    CommandRun cut = run("get d k --all --json");
     assertThat(cut.code()).isEqualTo(ExitCode.FAILED);
     assertThat(cut.err()).contains("the values ended prematurely: try again");
     gateway.on(
         "GET /mon/data/d/k",
         200,
         "{\"end\":false,\"code\":\"timeout\",\"message\":\"No owner\"}\n");
-    assertThat(run("get d k --json").err())
+    assertThat(run("get d k --all --json").err())
         .contains("the values ended prematurely: No owner: try again");
   }
 
   /** The JDK takes the end of a connection for that of the answer. */
   @Test
   void aValueThatIsInterruptedIsAFailure() {
-    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     gateway.on(
         "GET /mon/data/d/k?single",
         exchange -> {
@@ -230,7 +227,7 @@ final class ListingCommandsTest {
   @Test
   void headPrintsOnlyMetadata() {
     gateway.on(
-        "HEAD /mon/data/d/k?single",
+        "HEAD /mon/data/d/k?latest",
         exchange -> {
           exchange.getResponseHeaders().set("ETag", "\"6B01286C0186C71C\"");
           exchange.getResponseHeaders().set("Last-Modified", "Sun, 22 Nov 2026 03:00:00 GMT");
@@ -335,12 +332,9 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void aGetInABucketReadsTheCurrentObject() {
-    gateway.on(
-        "GET /mon/data?name=d",
-        200,
-        FakeReplies.domains("{\"path\":\"d\",\"bucket\":true}\n{\"end\":true}"));
+  void aGetReadsTheNewestValueWhateverTheDomainIs() {
     gateway.on("GET /mon/data/d/k?latest", 200, "new");
     assertThat(run("get d k").out()).isEqualTo("new");
+    assertThat(gateway.requests()).hasSize(1);
   }
 }

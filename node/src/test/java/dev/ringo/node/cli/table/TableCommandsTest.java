@@ -240,7 +240,9 @@ final class TableCommandsTest {
         {"path":"t","entries":2,"size":2,"table":true}
         {"end":true}
         """));
-    assertThat(run("drop", "t").out()).startsWith("2 entries");
+    CommandRun unconfirmed = run("drop", "t");
+    assertThat(unconfirmed.out()).startsWith("2 entries");
+    assertThat(unconfirmed.code()).isEqualTo(ExitCode.FAILED);
     CommandRun drop = run("drop", "d");
     assertThat(drop.code()).as(drop.out()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(drop.err()).contains("d is a domain: 'ringo delete'");

@@ -1,0 +1,74 @@
+package dev.ringo.cluster;
+
+import akka.actor.AbstractExtensionId;
+import akka.actor.AddressFromURIString;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Extension;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.util.List;
+
+/**
+ * Fails the start of an actor system whose Akka settings cannot work in a Ringo cluster. Akka would
+ * only log that, or nothing. Created by Akka.
+ */
+public final class AkkaSettingsCheck extends AbstractExtensionId<Extension> {
+  private static final String DOWNING = "akka.cluster.downing-provider-class";
+  private static final String DATA_CENTER = "akka.cluster.multi-data-center.self-data-center";
+  private static final String SEEDS = "akka.cluster.seed-nodes";
+  private static final String ROLES = "akka.cluster.roles";
+  private static final String APPLICATION_ROLE = "ringo.application-role";
+
+  @Override
+  public Extension createExtension(ExtendedActorSystem system) {
+    check(system.name(), system.settings().config());
+    return new Extension() {};
+  }
+
+  /** Throws a {@link ConfigException} that names the first such setting, and the remedy. */
+  public static void check(String systemName, Config config) {
+    require(
+        config,
+        "akka.actor.provider",
+        List.of("cluster", "akka.cluster.ClusterActorRefProvider")
+            .contains(config.getString("akka.actor.provider")),
+        "it must be cluster. Begin application.conf with: include \"ringo-cluster\"");
+    require(
+        config,
+        DOWNING,
+        config.getString(DOWNING).equals("dev.ringo.metadata.host.VotedDowning"),
+        "Ringo's nodes decide which members are downed. Remove this setting, and begin"
+            + " application.conf with: include \"ringo-cluster\"");
+    require(
+        config,
+        DATA_CENTER,
+        config.getString(DATA_CENTER).equals("default"),
+        "a Ringo cluster is one Akka data center. Remove this setting");
+    for (String seed : config.getStringList(SEEDS)) {
+      String name = AddressFromURIString.parse(seed).system();
+      require(
+          config,
+          SEEDS,
+          name.equals(systemName),
+          "all members need the same name. Name this actor system '%s', not '%s'"
+              .formatted(name, systemName));
+    }
+    String role = config.getString(APPLICATION_ROLE);
+    require(
+        config,
+        ROLES,
+        role.isEmpty() || config.getStringList(ROLES).contains(role),
+        ("the application's entities and singletons run on the role '%s', which this member lacks."
+                + " Add it, or set %s to a role that all instances of the application have")
+            .formatted(role, APPLICATION_ROLE));
+  }
+
+  private static void require(Config config, String key, boolean isValid, String remedy) {
+    if (!isValid) {
+      throw new ConfigException.BadValue(
+          config.getValue(key).origin(),
+          key,
+          remedy + ". Or keep Ringo out of this actor system with RingoClient.connect");
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package dev.ringo.embedded;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.internal.ClientMember;
+import dev.ringo.client.internal.ClientServices;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client member with its own actor system, which it replaces when the cluster may have removed
+ * it. Akka never admits a removed actor system again, and nobody tells it of its removal. A
+ * needless replacement only ends the requests in flight. Thread-safe.
+ */
+final class RejoiningMember implements ClientMember {
+  private static final Logger LOG = LoggerFactory.getLogger(RejoiningMember.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+  /** The pause after which the nodes remove a member, with the default failure detection. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(7);
+
+  /** The time between failed replacements, which must not look like a pause. */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);
+
+  /** The longest wait for a member to stop, and for the next one to join. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private record Member(ActorSystem<?> system, ClientServices services) {}
+
+  private final ConnectionSettings settings;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("ringo-rejoin", true));
+  private volatile Member member;
+
+  /**
+   * Whether the current member has ever reached a node. Until then, Akka keeps asking the seeds.
+   */
+  private boolean hasJoined = true;
+
+  // Guarded by this.
+  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private boolean isReplacing;
+  private boolean isClosed;
+  private long checkedNanos;
+
+  /** Joins the cluster; see {@link dev.ringo.client.RingoClient#connect(String...)}. */
+  RejoiningMember(ConnectionSettings settings) {
+    this.settings = settings;
+    member = start();
+    try {
+      if (!awaitNodes(settings.timeout())) {
+        throw new IllegalStateException(settings.silence());
+      }
+    } catch (RuntimeException e) {
+      stop(member.system());
+      throw e;
+    }
+    checkedNanos = System.nanoTime();
+    scheduleCheck(CHECK_INTERVAL);
+  }
+
+  private Member start() {
+    ActorSystem<Void> system;
+    try {
+      system = ActorSystem.create(Behaviors.empty(), settings.systemName(), settings.next());
+    } catch (IOException e) {
+      throw new UncheckedIOException("the client finds no address to listen at: " + e, e);
+    }
+    try {
+      return new Member(system, Services.of(system).clientServices());
+    } catch (RuntimeException e) {
+      stop(system);
+      throw e;
+    }
+  }
+
+  private boolean awaitNodes(Duration timeout) {
+    try {
+      return await(services().status().awaitNodes(timeout), timeout.plusSeconds(1), false);
+    } catch (CompletionException e) {
+      throw new IllegalStateException(e.getCause().getMessage(), e);
+    }
+  }
+
+  private static <T> T await(CompletionStage<T> stage, Duration timeout, T ifLate) {
+    return stage
+        .thenApply(Function.<T>identity())
+        .toCompletableFuture()
+        .completeOnTimeout(ifLate, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
+  }
+
+  private static void stop(ActorSystem<?> system) {
+    system.terminate();
+    await(system.getWhenTerminated(), MAX_WAIT, null);
+  }
+
+  @Override
+  public ClientServices services() {
+    return member.services();
+  }
+
+  @Override
+  public <T> CompletionStage<T> call(Function<ClientServices, CompletionStage<T>> request) {
+    synchronized (this) {
+      if (mustReplace()) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        waiting.add(() -> turn.complete(null));
+        return turn.thenCompose(now -> request.apply(services()));
+      }
+    }
+    return request.apply(services());
+  }
+
+  @Override
+  public <T> Source<T, NotUsed> source(Function<ClientServices, Source<T, NotUsed>> source) {
+    return Source.fromMaterializer(
+            (materializer, attributes) ->
+                Source.completionStageSource(call(it -> completedFuture(source.apply(it)))))
+        .mapMaterializedValue(any -> NotUsed.getInstance());
+  }
+
+  /** After a pause, a request may come before any timer, and before the member notices anything. */
+  private synchronized boolean mustReplace() {
+    isReplacing |= System.nanoTime() - checkedNanos > MAX_PAUSE.toNanos();
+    return isReplacing && !isClosed;
+  }
+
+  private synchronized void scheduleCheck(Duration delay) {
+    if (!isClosed) {
+      var unused = thread.schedule(this::check, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void check() {
+    Duration delay = CHECK_INTERVAL;
+    try {
+      if (isLost()) {
+        replace();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Ringo's client cannot rejoin its cluster, and will try again: {}", e.toString());
+      delay = RETRY_INTERVAL;
+    }
+    scheduleCheck(delay);
+  }
+
+  private synchronized boolean isLost() {
+    boolean reachesNodes = !services().view().membership().reachable().isEmpty();
+    hasJoined |= reachesNodes;
+    isReplacing |=
+        (hasJoined && !reachesNodes)
+            || member.system().getWhenTerminated().toCompletableFuture().isDone();
+    boolean isLost = mustReplace();
+    checkedNanos = System.nanoTime();
+    return isLost;
+  }
+
+  private void replace() {
+    try {
+      LOG.warn("Ringo's client was paused or reaches no node, and rejoins its cluster");
+      stop(member.system());
+      member = start();
+      hasJoined = awaitNodes(MAX_WAIT);
+    } finally {
+      releaseRequests();
+    }
+  }
+
+  /** Sends the waiting requests in their order, and before any new one. */
+  private void releaseRequests() {
+    while (true) {
+      Runnable next;
+      synchronized (this) {
+        next = waiting.poll();
+        if (next == null) {
+          isReplacing = false;
+          checkedNanos = System.nanoTime();
+          return;
+        }
+      }
+      next.run();
+    }
+  }
+
+  void close() {
+    CompletableFuture<Void> closed;
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      isClosed = true;
+      // On the same thread, so that no replacement starts a member afterwards.
+      closed = CompletableFuture.runAsync(this::leave, thread);
+      thread.shutdown();
+    }
+    await(closed, MAX_WAIT.multipliedBy(2), null);
+  }
+
+  private void leave() {
+    if (hasJoined) {
+      CoordinatedShutdown shutdown = CoordinatedShutdown.get(member.system());
+      await(shutdown.runAll(CoordinatedShutdown.unknownReason()), MAX_WAIT, null);
+    }
+    stop(member.system());
+    releaseRequests();
+  }
+}
