@@ -199,6 +199,7 @@ test('a token that may only read is told why it cannot upload or erase', async (
   await button(page, 'Erase version …').click();
   await button(page, 'Erase version').click();
   await page.getByText('does not have the permission admin').waitFor();
+  await page.keyboard.press('Escape');
   await choose(page, { a: 'a', b: 'b' });
   await shows(page, '.uploads li', ["a: The token 'guarded' does not have the permission append for 'guarded'.", 'b: Skipped.']);
   await page.goto(`${url}/#/other`);

@@ -75,7 +75,7 @@ export async function newPage(t, options, origin) {
   const page = await context.newPage();
   page.setDefaultTimeout(TIMEOUT_MS);
   const errors = [];
-  page.on('console', (message) => { if (message.type() === 'error') errors.push(message.text()); });
+  page.on('console', (message) => { if (message.type() === 'error') errors.push(`${message.text()} ${message.location().url}`); });
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('dialog', (dialog) => { errors.push(`dialog ${dialog.message()}`); dialog.dismiss(); });
   page.on('request', (request) => {

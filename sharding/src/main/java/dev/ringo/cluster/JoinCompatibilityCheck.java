@@ -93,7 +93,9 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
   }
 
   private static boolean embedsRingo(Config member) {
-    return member.getStringList(ROLES).contains(Membership.STORE_ROLE)
+    // Akka does not send a list that system properties have set.
+    return member.hasPath(ROLES)
+        && member.getStringList(ROLES).contains(Membership.STORE_ROLE)
         && !member.getDuration(REJOIN_DELAY).isZero();
   }
 

@@ -5,6 +5,11 @@ import akka.actor.AddressFromURIString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import dev.ringo.rpc.tls.Certificates;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -89,14 +94,41 @@ final class ConnectionSettings {
     }
     Map<String, Object> own = listening(host);
     own.put("akka.cluster.seed-nodes", List.copyOf(addresses));
-    return ConfigFactory.parseMap(own).withFallback(config);
+    return overIndexedProperties(ConfigFactory.parseMap(own).withFallback(config));
+  }
+
+  /**
+   * Akka falls back to system properties, and rejects a list where they have the form {@code
+   * akka.cluster.seed-nodes.0}. Such a list gets that form, and repeats an element to hide all of
+   * them.
+   */
+  private static Config overIndexedProperties(Config config) {
+    Config properties = ConfigFactory.systemProperties();
+    Config result = config;
+    for (Map.Entry<String, ConfigValue> setting : config.entrySet()) {
+      String path = setting.getKey();
+      if (setting.getValue() instanceof ConfigList list
+          && properties.hasPath(path)
+          && properties.getValue(path) instanceof ConfigObject indexed) {
+        Map<String, ConfigValue> elements = new HashMap<>();
+        for (ConfigValue element : list) {
+          elements.put(Integer.toString(elements.size()), element);
+        }
+        if (!list.isEmpty()) {
+          indexed.keySet().forEach(index -> elements.putIfAbsent(index, list.get(0)));
+        }
+        result = result.withValue(path, ConfigValueFactory.fromMap(elements));
+      }
+    }
+    return result;
   }
 
   private Map<String, Object> listening(String host) throws IOException {
     Map<String, Object> own = new HashMap<>();
     InetAddress ip = InetAddress.getByName(host);
     int port = config.getInt("ringo.client.port");
-    if (!config.getString("ringo.tls.directory").isEmpty()) {
+    // Names a missing or invalid file, which Akka would not.
+    if (Certificates.of(config).isPresent()) {
       own.put("akka.remote.artery.transport", "tls-tcp");
       if (!ip.isLoopbackAddress()) {
         try (ServerSocket free = new ServerSocket(port, 1, ip)) {

@@ -177,7 +177,7 @@ function ObjectPage({ bucket, path, versioning, changes, onChange }) {
   const { versions, more, error } = useListing(bucket, path, { withVersions: true }, changes);
   const [chosen, choose] = useState();
   const [showsErasure, setShowsErasure] = useState(false);
-  useEffect(() => choose(), [changes]);
+  useEffect(() => choose(), [versions?.[0]?.id]);
   if (!versions) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
   const own = versions.filter((version) => decodeURIComponent(version.path) === decodeURIComponent(path));
   const keyOf = ({ id, modified }) => `${id} ${modified.getTime()}`;

@@ -176,5 +176,5 @@ export function Copyable({ label, text }) {
     setTimeout(setResult, COPIED_MS);
   };
   return html`
-    <div class="copyable"><pre ref=${shown}>${text}</pre><button type="button" class="quiet" aria-label=${`Copy ${label}`} onClick=${copy}>${result ?? 'Copy'}</button></div>`;
+    <div class="copyable"><pre ref=${shown}>${text}</pre><button type="button" class="quiet" aria-label=${result ?? `Copy ${label}`} onClick=${copy}>${result ?? 'Copy'}</button></div>`;
 }

@@ -71,7 +71,7 @@ final class ConnectionIT {
     Path tls = directory.resolve("tls");
     CertificateAuthority authority = CertificateAuthority.in(certificatesOfNode).orElseThrow();
     authority.write(tls);
-    OwnCertificates.renew(tls, authority, "application.example");
+    OwnCertificates.renew(tls, authority, "127.0.0.1");
     program =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -84,6 +84,9 @@ final class ConnectionIT {
                 "-Dakka.cluster.downing-provider-class=missing.Downing",
                 "-Dakka.cluster.sharding.number-of-shards=7",
                 "-Dakka.extensions.0=missing.Extension",
+                "-Dakka.cluster.roles.0=dc-east",
+                "-Dakka.cluster.seed-nodes.0=akka://shop@127.0.0.1:1",
+                "-Dakka.cluster.seed-nodes.7=akka://shop@127.0.0.1:2",
                 "-Dakka.daemonic=off",
                 "-cp",
                 System.getProperty("java.class.path"),
