@@ -64,6 +64,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <caffeine.version>3.1.8</caffeine.version>
+    <nimbus-jwt.version>10.10</nimbus-jwt.version>
+    <nimbus-oidc.version>11.39</nimbus-oidc.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <tink.version>1.24.0</tink.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -298,6 +300,23 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${nimbus-oidc.version}</version>
+        <!-- Akka brings another version. -->
+        <exclusions>
+          <exclusion>
+            <groupId>org.ow2.asm</groupId>
+            <artifactId>asm</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Caffeine and Tink ask for different versions. -->
       <dependency>

@@ -57,6 +57,16 @@ paths:
           description: Replaces the permissions of an existing token, and keeps all else
           allowEmptyValue: true
           schema: {type: string}
+        - name: trust
+          in: query
+          description: Sets the trust rule of an existing token from `issuer`, `audience`, `claim` and `value`, or removes it with `none`
+          allowEmptyValue: true
+          schema: {type: string}
+        - {name: issuer, in: query, schema: {type: string}}
+        - {name: audience, in: query, schema: {type: string}}
+        - {name: claim, in: query, schema: {type: string}}
+        - {name: value, in: query, schema: {type: string}}
+        - {name: none, in: query, allowEmptyValue: true, schema: {type: string}}
         - name: s3
           in: query
           description: Fails unless the node can derive an S3 access key
@@ -873,6 +883,31 @@ paths:
           description: The node is ready
           content:
             application/json: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/sign-in:
+    get:
+      summary: Whether the console offers single sign-on
+      responses:
+        '200':
+          description: The console's URL as `console`, or an empty object
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Begins or finishes the console's sign-in
+      parameters:
+        - name: finish
+          in: query
+          description: The body is a form with the `attempt`, and the parameters of the provider's redirect
+          allowEmptyValue: true
+          schema: {type: string}
+      responses:
+        '200':
+          description: The provider's `url` and the `attempt`; with `finish`, the person's `name` and `roles`, each with a `token`
+          content:
+            text/plain: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/ring/invitation:

@@ -54,13 +54,13 @@ export async function freePorts(count) {
 
 export class Cluster {
   /** Starts nodes on disk, and waits until all of them serve. */
-  static async start(size, settings = []) {
+  static async start(size, settings = [], httpPort = undefined) {
     const cluster = new Cluster();
     cluster.directory = mkdtempSync(join(tmpdir(), 'ringo-page-'));
     await Promise.all(Array.from({ length: size }, () => run(RINGO, ['create-node', cluster.directory])));
     const first = await freePorts(2 * (size + 1));
     cluster.ports = { cluster: first + size, spare: first + 2 * size };
-    cluster.launcher = spawn(RINGO, ['start-nodes', '--http-port', first,
+    cluster.launcher = spawn(RINGO, ['start-nodes', '--http-port', httpPort ?? first,
       '--port', cluster.ports.cluster, ...settings, cluster.directory].map(String),
       { env: ENVIRONMENT, stdio: ['ignore', 'pipe', 'pipe'] });
     process.on('exit', () => cluster.launcher.kill('SIGTERM'));
@@ -90,6 +90,11 @@ export class Cluster {
     const printed = /^export RINGO_TOKEN=(\S+)/m;
     await until('the cluster prints its token', () => printed.test(this.output));
     return printed.exec(this.output)[1];
+  }
+
+  /** Runs a command as the administrator. */
+  async command(...words) {
+    return run(RINGO, [...words, '--url', this.nodes[0].url], { env: { ...ENVIRONMENT, RINGO_TOKEN: await this.token() } });
   }
 
   /** Adds a node with settings of its own. */

@@ -4,5 +4,6 @@ import './use.mjs';
 import './sizes.mjs';
 import './states.mjs';
 import './tokens.mjs';
+import './sign-on.mjs';
 import './files.mjs';
 import './buckets.mjs';

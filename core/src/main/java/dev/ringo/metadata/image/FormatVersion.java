@@ -9,7 +9,10 @@ public final class FormatVersion {
   /** The formats of release 0.1.0, with which every cluster begins. */
   public static final int FIRST = 1;
 
-  /** The formats of release 0.3.0, which adds standby domains and the commit log's markers. */
+  /**
+   * The formats of release 0.3.0, which adds standby domains, the commit log's markers and trust
+   * rules.
+   */
   public static final int RELEASE_0_3 = 3;
 
   /** The highest version that this release can read and write. */

@@ -20,7 +20,7 @@ public sealed interface TokenRecord extends MetadataRecord {
   record EnableTokens(Optional<Token> first) implements TokenRecord {
     @Override
     public Optional<TokensImage> change(TokensImage tokens) {
-      TokensImage enabled = new TokensImage(true, tokens.byName());
+      TokensImage enabled = new TokensImage(true, tokens.byName(), tokens.trustRules());
       return tokens.areEnabled()
           ? Optional.empty()
           : Optional.of(first.map(it -> enabled.with(TokensImage.FIRST_NAME, it)).orElse(enabled));
@@ -37,7 +37,7 @@ public sealed interface TokenRecord extends MetadataRecord {
       boolean isTaken = tokens.find(name).filter(old -> !old.isExpiredAt(now)).isPresent();
       return !tokens.areEnabled() || isTaken || tokens.isFullFor(name)
           ? Optional.empty()
-          : Optional.of(tokens.with(name, token));
+          : Optional.of(tokens.without(name).with(name, token));
     }
   }
 
@@ -56,6 +56,21 @@ public sealed interface TokenRecord extends MetadataRecord {
     @Override
     public Optional<TokensImage> change(TokensImage tokens) {
       return tokens.find(name).map(it -> tokens.with(name, it.withRights(rights)));
+    }
+  }
+
+  /**
+   * Replaces or removes the trust rule of a token. Rejected unless the token of this name has the
+   * hash. Needs {@link FormatVersion#RELEASE_0_3}.
+   */
+  @CodecTag(52)
+  record SetTrust(String name, String hash, Optional<TrustRule> rule) implements TokenRecord {
+    @Override
+    public Optional<TokensImage> change(TokensImage tokens) {
+      return tokens
+          .find(name)
+          .filter(it -> it.hash().equals(hash))
+          .map(it -> tokens.withTrust(name, rule));
     }
   }
 }

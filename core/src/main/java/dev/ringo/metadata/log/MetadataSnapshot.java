@@ -9,7 +9,9 @@ import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokensImage;
+import dev.ringo.metadata.image.TrustRule;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.storage.MemoryLogStorage;
 import dev.ringo.replication.ChunkInfo;
@@ -55,18 +57,23 @@ public record MetadataSnapshot(
   /** The first part. Its marker is negative, unlike the count with which a {@link Head} begins. */
   record Contents(int marker, int headParts, int pages) {}
 
-  /** All but the pages. Release 0.1.0 wrote one part with only this, up to {@code unpaged}. */
+  /**
+   * All but the pages. Release 0.1.0 wrote one part with only this, up to {@code unpaged}. Release
+   * 0.2.0 ends before {@code trustRules}, and ignores what follows.
+   */
   record Head(
       Incarnation incarnation,
       MetadataPosition position,
       int formatVersion,
       ClusterImage cluster,
-      TokensImage tokens,
+      boolean areTokensEnabled,
+      PSortedMap<String, Token> tokens,
       ErasuresImage erasures,
       DomainsImage domains,
       PSortedMap<ChunkId, UnpagedState> unpaged,
       List<MetadataPosition> segments,
-      long keyReleasedAt) {}
+      long keyReleasedAt,
+      PSortedMap<String, TrustRule> trustRules) {}
 
   /** A {@link ChunkState} as release 0.1.0 wrote it. */
   record UnpagedState(
@@ -148,12 +155,14 @@ public record MetadataSnapshot(
                 position,
                 image.formatVersion(),
                 image.cluster(),
-                image.tokens(),
+                image.tokens().areEnabled(),
+                image.tokens().byName(),
                 image.erasures(),
                 image.domains(),
                 TreePMap.empty(),
                 segments,
-                keyReleasedAt));
+                keyReleasedAt,
+                image.tokens().trustRules()));
     List<byte[]> slices =
         IntStream.iterate(0, from -> from < head.length, from -> from + sliceBytes)
             .mapToObj(
@@ -171,8 +180,8 @@ public record MetadataSnapshot(
             ? CONTENTS.read(parts.remove())
             : new Contents(-1, 1, 0);
     List<byte[]> slices = take(parts, contents.headParts());
-    // The defaults of the components that release 0.1.0 lacks.
-    slices.add(new byte[Integer.BYTES + Long.BYTES]);
+    // The defaults of the components that earlier releases lack.
+    slices.add(new byte[Integer.BYTES + Long.BYTES + Integer.BYTES]);
     Head head = HEADS.read(ByteArrays.concat(slices));
     SortedMap<ChunkId, ChunkState> unpaged = new TreeMap<>();
     head.unpaged().forEach((chunk, state) -> unpaged.put(chunk, state.toState()));
@@ -186,7 +195,7 @@ public record MetadataSnapshot(
         new MetadataImage(
             head.formatVersion(),
             head.cluster(),
-            head.tokens(),
+            new TokensImage(head.areTokensEnabled(), head.tokens(), head.trustRules()),
             head.erasures(),
             head.domains(),
             chunks),

@@ -168,7 +168,7 @@ public record Access(Tokens tokens) {
       RequiredPermission required,
       TokenHolder holder,
       Function<Call, Operation> dispatch) {
-    AccessRecord.of(call.request()).ifPresent(it -> it.token = holder.name());
+    AccessRecord.of(call.request()).ifPresent(holder::describeIn);
     if (holder.isExpired()) {
       return refuse(call, EXPIRED);
     } else if (!required.isMetBy(holder)) {
@@ -252,7 +252,7 @@ public record Access(Tokens tokens) {
     if (required.permission().filter(Permission.ADMIN::equals).isPresent()
         && !call.isGet()
         && !isMirrored) {
-      audit(holder.name(), call, reply);
+      audit(holder.auditName(), call, reply);
     }
     return call.is(HttpMethods.HEAD) ? reply : chargeReply(holder, reply);
   }

@@ -6,14 +6,16 @@ import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.http.s3.signing.Signature;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,18 +52,17 @@ public record AccessKeys(Access access) {
   /**
    * Admits a request, or fails with an S3 error.
    *
-   * @param isSignedWith tests a secret access key
    * @param timeout for this node to catch up with the metadata log
    */
-  public CompletionStage<Grant> admit(
-      HttpRequest request, String keyId, Predicate<String> isSignedWith, Duration timeout) {
+  public CompletionStage<Grant> admit(HttpRequest request, Signature signature, Duration timeout) {
+    signature.checkTime(Instant.now());
     return access
         .tokens()
         .confirm(timeout)
         .thenCompose(
             isConfirmed ->
                 isConfirmed
-                    ? authenticate(request, keyId, isSignedWith)
+                    ? authenticate(request, signature)
                     : CompletableFuture.failedFuture(
                         S3Error.SERVICE_UNAVAILABLE.exception(Tokens.UNCONFIRMED)));
   }
@@ -71,10 +72,10 @@ public record AccessKeys(Access access) {
     return access.tokens().areEnabled();
   }
 
-  /** Returns the secret access key of an admitted caller, if it has one. */
-  public Optional<String> secretOf(Caller caller) {
+  /** Returns the access key of an admitted caller, if it has one. */
+  public Optional<Credentials> credentialsOf(Caller caller) {
     return caller instanceof TokenHolder holder
-        ? access.tokens().secretAccessKey(holder.token())
+        ? access.tokens().credentialsOf(holder)
         : Optional.empty();
   }
 
@@ -86,15 +87,14 @@ public record AccessKeys(Access access) {
     if (request.caller() instanceof TokenHolder holder && operation.isAudited(request)) {
       Access.AUDIT.info(
           "{} s3:{} /{}: {}",
-          holder.name(),
+          holder.auditName(),
           operation.name(),
           PercentEncoding.encode(request.bucket()),
           reply.status().intValue());
     }
   }
 
-  private CompletionStage<Grant> authenticate(
-      HttpRequest request, String keyId, Predicate<String> isSignedWith) {
+  private CompletionStage<Grant> authenticate(HttpRequest request, Signature signature) {
     Tokens tokens = access.tokens();
     if (!tokens.areEnabled()) {
       return CompletableFuture.completedFuture(
@@ -107,12 +107,55 @@ public record AccessKeys(Access access) {
     } else if (!tokens.hasMasterKey()) {
       return CompletableFuture.failedFuture(
           S3Error.INVALID_ACCESS_KEY_ID.exception(MasterKey.MISSING));
+    } else if (signature.sessionToken().isPresent()) {
+      return tokens
+          .find(session(request, signature))
+          .thenApply(found -> grant(request, role(found)));
     }
+    String keyId = signature.keyId();
     return tokens
         .find(
             keyId,
-            holder -> tokens.secretAccessKey(holder.token()).filter(isSignedWith).isPresent())
+            holder ->
+                tokens.secretAccessKey(holder.token()).filter(signature::isMadeWith).isPresent())
         .thenApply(found -> grant(request, holder(request, keyId, found)));
+  }
+
+  private Session session(HttpRequest request, Signature signature) {
+    Session session =
+        signature
+            .sessionToken()
+            .flatMap(access.tokens().sessions().orElseThrow()::open)
+            .filter(it -> it.credentials().keyId().equals(signature.keyId()))
+            .orElseThrow(
+                () ->
+                    S3Error.INVALID_TOKEN.exception(
+                        "This cluster has not issued the session token for this access key. For a permanent key, unset AWS_SESSION_TOKEN."));
+    if (!signature.isMadeWith(session.credentials().secret())) {
+      AccessRecord.of(request).ifPresent(it -> it.claimedToken = session.claims().role());
+      throw wrongSignature();
+    }
+    AccessRecord.of(request).ifPresent(session::describeIn);
+    if (!Instant.now().isBefore(session.expiry())) {
+      throw S3Error.EXPIRED_TOKEN.exception("These temporary credentials have expired.");
+    }
+    return session;
+  }
+
+  private TokenHolder role(Tokens.Lookup found) {
+    return found
+        .holder()
+        .orElseThrow(
+            () ->
+                found.isConclusive()
+                    ? S3Error.INVALID_ACCESS_KEY_ID.exception(
+                        "The role of these temporary credentials has been revoked, or its trust rule has changed.")
+                    : S3Error.SERVICE_UNAVAILABLE.exception(access.tokens().whyUnknown()));
+  }
+
+  private static S3Exception wrongSignature() {
+    return S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
+        "The signature is wrong. Check the secret access key, and that the request has the headers that were signed, such as Content-Type.");
   }
 
   private TokenHolder holder(HttpRequest request, String keyId, Tokens.Lookup found) {
@@ -125,28 +168,31 @@ public record AccessKeys(Access access) {
     boolean isKnown = access.tokens().isKnown(keyId);
     AccessRecord.of(request).filter(any -> isKnown).ifPresent(it -> it.claimedToken = keyId);
     throw isKnown
-        ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
-            "The signature is wrong. Check the secret access key, and that the request has the headers that were signed, such as Content-Type.")
+        ? wrongSignature()
         : S3Error.INVALID_ACCESS_KEY_ID.exception(
-            "This access key is unknown or has been revoked.");
+            "This access key is unknown or has been revoked. A temporary one needs its session token.");
   }
 
   private Grant grant(HttpRequest request, TokenHolder holder) {
-    AccessRecord.of(request).ifPresent(it -> it.token = holder.name());
+    AccessRecord.of(request).ifPresent(holder::describeIn);
     if (holder.isExpired()) {
       throw S3Error.INVALID_ACCESS_KEY_ID.exception("This access key has expired.");
     }
+    checkRate(holder);
+    return new Grant(
+        holder.name(),
+        holder,
+        access.tokens().credentialsOf(holder).map(Credentials::secret),
+        access.charge(holder, request),
+        reply -> access.chargeReply(holder, reply));
+  }
+
+  static void checkRate(TokenHolder holder) {
     long retryAfter = holder.waitSeconds();
     if (retryAfter > 0) {
       throw S3Error.SLOW_DOWN
           .exception("This access key has exceeded its rate limit.")
           .withHeader("Retry-After", Long.toString(retryAfter));
     }
-    return new Grant(
-        holder.name(),
-        holder,
-        access.tokens().secretAccessKey(holder.token()),
-        access.charge(holder, request),
-        reply -> access.chargeReply(holder, reply));
   }
 }

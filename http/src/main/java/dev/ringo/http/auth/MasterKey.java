@@ -125,6 +125,15 @@ final class MasterKey {
     }
   }
 
+  /** Returns the secret of a temporary access key. No token's hash has a space. */
+  String sessionSecret(String keyId) {
+    return HexFormat.of().formatHex(Digests.hmacSha256(key, "session " + keyId), 0, SECRET_BYTES);
+  }
+
+  Sealer sealer(String purpose) {
+    return new Sealer(Digests.hmacSha256(key, "sealer " + purpose));
+  }
+
   /** Encrypts the secret access key of a new token. */
   String seal(String tokenHash, String secret) {
     try {

@@ -1,5 +1,6 @@
 package dev.ringo.http.auth;
 
+import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.metadata.image.Token;
@@ -11,6 +12,7 @@ import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,6 +24,8 @@ import java.util.stream.Stream;
  * @param names the names for each permission, including the names of permissions that include this
  *     one
  * @param prefixes likewise
+ * @param session present if the holder has only temporary credentials of the token
+ * @param limit what the session's policy leaves of the token's permissions
  */
 record TokenHolder(
     String name,
@@ -30,8 +34,12 @@ record TokenHolder(
     RateLimit requests,
     RateLimit bytes,
     Map<Permission, List<NamePattern>> names,
-    Map<Permission, List<KeyPrefix>> prefixes)
+    Map<Permission, List<KeyPrefix>> prefixes,
+    Optional<Session> session,
+    Caller limit)
     implements Caller {
+
+  private static final Caller NOTHING = (permission, name) -> false;
 
   static TokenHolder of(String name, Token token) {
     return new TokenHolder(
@@ -41,7 +49,45 @@ record TokenHolder(
         new RateLimit(token.requests()),
         new RateLimit(token.bytes()),
         grantsOf(token, NamePattern::parse),
-        grantsOf(token, KeyPrefix::parse));
+        grantsOf(token, KeyPrefix::parse),
+        Optional.empty(),
+        UNRESTRICTED);
+  }
+
+  /** Returns the holder of a session of this token. It shares the token's rate limits. */
+  TokenHolder in(Session own) {
+    return with(Optional.of(own), own.policy().isPresent() ? NOTHING : UNRESTRICTED);
+  }
+
+  private TokenHolder with(Optional<Session> own, Caller narrowed) {
+    return new TokenHolder(name, token, hash, requests, bytes, names, prefixes, own, narrowed);
+  }
+
+  @Override
+  public Caller forOperation(String operation, boolean hasKey, boolean hasVersion) {
+    return session
+        .flatMap(Session::policy)
+        .map(policy -> with(session, policy.forOperation(operation, hasKey, hasVersion)))
+        .orElse(this);
+  }
+
+  @Override
+  public boolean hasPolicy() {
+    return session.flatMap(Session::policy).isPresent();
+  }
+
+  /** Adds the token and the person to the access log's line of a request. */
+  void describeIn(AccessRecord access) {
+    access.token = name;
+    session.ifPresent(it -> it.describeIn(access));
+  }
+
+  /** Returns the name in the audit log. */
+  String auditName() {
+    return session
+        .map(Session::claims)
+        .map(it -> "%s (%s)".formatted(name, Objects.requireNonNullElse(it.subject(), it.name())))
+        .orElse(name);
   }
 
   private static <T> Map<Permission, List<T>> grantsOf(
@@ -81,11 +127,16 @@ record TokenHolder(
   }
 
   boolean isExpired() {
-    return token.isExpiredAt(Instant.now());
+    Instant now = Instant.now();
+    return token.isExpiredAt(now) || session.filter(it -> !now.isBefore(it.expiry())).isPresent();
   }
 
   @Override
   public boolean may(Permission permission, Optional<DomainName> name) {
+    return covers(permission, name) && limit.may(permission, name);
+  }
+
+  private boolean covers(Permission permission, Optional<DomainName> name) {
     for (NamePattern pattern : names.get(permission)) {
       if (name.isPresent() ? pattern.covers(name.get()) : pattern.coversAll()) {
         return true;
@@ -96,14 +147,16 @@ record TokenHolder(
 
   @Override
   public boolean mayAtKey(Permission permission, DomainName bucket, String key) {
-    return may(permission, Optional.of(bucket))
-        || prefixes.get(permission).stream().anyMatch(it -> it.covers(bucket, key));
+    return limit.mayAtKey(permission, bucket, key)
+        && (covers(permission, Optional.of(bucket))
+            || prefixes.get(permission).stream().anyMatch(it -> it.covers(bucket, key)));
   }
 
   @Override
   public boolean mayAtSomeKey(Permission permission, DomainName bucket) {
-    return may(permission, Optional.of(bucket))
-        || prefixes.get(permission).stream().anyMatch(it -> it.bucket().covers(bucket));
+    return limit.mayAtSomeKey(permission, bucket)
+        && (covers(permission, Optional.of(bucket))
+            || prefixes.get(permission).stream().anyMatch(it -> it.bucket().covers(bucket)));
   }
 
   @Override

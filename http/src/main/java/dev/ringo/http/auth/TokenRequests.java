@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
@@ -23,6 +24,7 @@ import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.metadata.image.TokensImage;
+import dev.ringo.metadata.image.TrustRule;
 import dev.ringo.metadata.log.ProposalOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,14 +37,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The requests that create, list, update, revoke, back up and restore tokens. */
-public record TokenRequests(Tokens tokens, Uploads uploads) {
+/**
+ * The requests that create, list, update, revoke, back up and restore tokens.
+ *
+ * @param issuers those that a trust rule may name
+ */
+public record TokenRequests(Tokens tokens, Uploads uploads, List<String> issuers) {
 
   /** The size limit of a token as JSON, which keeps its record below the limit of the log. */
   private static final int MAX_BYTES = 32 * 1024;
 
   /** Leaves room for the other fields of a token. */
   private static final int MAX_RIGHTS_BYTES = MAX_BYTES - 1024;
+
+  private static final String TRUST = "trust";
+  private static final Pattern TRUST_FIELD = Pattern.compile("\\P{C}{1,256}");
+
+  /** Leaves room for the trust rule. */
+  private static final int MAX_BACKUP_BYTES = MAX_BYTES + 8 * 1024;
 
   private static final ObjectMapper BACKUP_JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
@@ -51,6 +63,7 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
 
   private static final HttpResponse TOO_MANY_NAMES =
       ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes.");
+  private static final HttpResponse OLD_NODES = ErrorCode.UNAVAILABLE.reply(Tokens.OLD_NODES);
   private static final HttpResponse NO_MAJORITY =
       ErrorCode.UNAVAILABLE.reply(
           "Tokens cannot be listed or changed: " + MetadataLog.NO_MAJORITY + ".");
@@ -77,13 +90,20 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
               "A token name must be 1 to 64 letters, digits, hyphens or underscores. After the first, . @ and + are allowed too."));
+    } else if (!call.is(HttpMethods.DELETE)
+        && call.caller() instanceof TokenHolder holder
+        && holder.session().isPresent()) {
+      return Operation.reply(
+          ErrorCode.FORBIDDEN.reply("Temporary credentials cannot create or change tokens."));
     } else if (call.is(HttpMethods.PUT)) {
       return (Operation.OnBody)
           () ->
               uploads.receive(
-                  call.request(), MAX_BYTES, body -> restore(name, body.bytes(), timeout));
+                  call.request(), MAX_BACKUP_BYTES, body -> restore(name, body.bytes(), timeout));
     } else if (call.is(HttpMethods.POST) && call.parameters().flag("update")) {
       return update(name, call, timeout);
+    } else if (call.is(HttpMethods.POST) && call.parameters().flag(TRUST)) {
+      return trust(name, call.parameters(), timeout);
     }
     return call.is(HttpMethods.POST)
         ? create(name, call.parameters(), call.header("Ringo-Secret-Key"), timeout)
@@ -99,39 +119,69 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
             .map(
                 it ->
                     isBackup
-                        ? tableEntry(it.getKey(), it.getValue())
-                        : line(it.getKey(), it.getValue(), Optional.empty())),
+                        ? tableEntry(it.getKey(), it.getValue(), all.trustOf(it.getKey()))
+                        : line(
+                            it.getKey(),
+                            it.getValue(),
+                            all.trustOf(it.getKey()),
+                            Optional.empty())),
         "tokens");
   }
 
   /** A backup stores the tokens like a table. */
-  private static Map<String, Object> tableEntry(String name, Token token) {
-    return Replies.object("path", name, "version", 1, "value", backupOf(token));
+  private static Map<String, Object> tableEntry(
+      String name, Token token, Optional<TrustRule> trust) {
+    return Replies.object("path", name, "version", 1, "value", backupOf(token, trust));
   }
 
   private CompletionStage<HttpResponse> restore(String name, byte[] json, Duration timeout) {
     return parse(json)
-        .map(token -> store(name, token, line(name, token, Optional.empty()), timeout))
+        .map(saved -> restore(name, saved, timeout))
         .orElseGet(
             () ->
                 completedFuture(
                     ErrorCode.BAD_PARAMETER.reply("The body must be a token from a backup.")));
   }
 
-  private static byte[] backupOf(Token token) {
-    return BACKUP_JSON.valueToTree(token).toString().getBytes(StandardCharsets.UTF_8);
+  private CompletionStage<HttpResponse> restore(String name, Saved saved, Duration timeout) {
+    if (saved.trust().isPresent() && !tokens.supportsRoles()) {
+      return completedFuture(OLD_NODES);
+    }
+    TokenLine line = line(name, saved.token(), saved.trust(), Optional.empty());
+    return store(name, saved.token(), line, timeout)
+        .thenCompose(
+            reply ->
+                saved.trust().isEmpty() || reply.status().isFailure()
+                    ? completedFuture(reply)
+                    : setTrust(name, saved.token(), saved.trust(), timeout)
+                        .thenApply(trusted -> trusted.status().isFailure() ? trusted : reply));
   }
 
-  private static Optional<Token> parse(byte[] json) {
+  /** A token in a backup. Its JSON has the field {@code trust} only if there is a rule. */
+  private record Saved(Token token, Optional<TrustRule> trust) {}
+
+  private static byte[] backupOf(Token token, Optional<TrustRule> trust) {
+    ObjectNode json = BACKUP_JSON.valueToTree(token);
+    trust.ifPresent(rule -> json.set(TRUST, BACKUP_JSON.valueToTree(rule)));
+    return json.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Optional<Saved> parse(byte[] json) {
     try {
-      return Optional.ofNullable(BACKUP_JSON.readValue(json, Token.class))
-          .filter(token -> HASH.matcher(token.hash()).matches());
+      if (!(BACKUP_JSON.readTree(json) instanceof ObjectNode fields)) {
+        return Optional.empty();
+      }
+      Optional<TrustRule> trust =
+          Optional.ofNullable(BACKUP_JSON.treeToValue(fields.remove(TRUST), TrustRule.class));
+      return Optional.of(new Saved(BACKUP_JSON.treeToValue(fields, Token.class), trust))
+          .filter(it -> HASH.matcher(it.token().hash()).matches());
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  private TokenLine line(String name, Token token, Optional<String> secret) {
+  private TokenLine line(
+      String name, Token token, Optional<TrustRule> trust, Optional<String> secret) {
     Optional<String> key = secret.flatMap(any -> tokens.secretAccessKey(token));
     return new TokenLine(
         secret,
@@ -144,6 +194,7 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         ifSet(token.expires()).map(time -> Instant.ofEpochSecond(time).toString()),
         ifSet(token.requests()),
         ifSet(token.bytes()),
+        trust,
         key.map(any -> name),
         key);
   }
@@ -180,11 +231,12 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
             age == 0 ? 0 : now + age,
             requests,
             bytes,
-            chosenKey.map(key -> tokens.seal(Tokens.hash(secret), key)).orElse(""));
-    if (backupOf(token).length > MAX_BYTES) {
+            chosenKey.map(key -> tokens.masterKey().seal(Tokens.hash(secret), key)).orElse(""));
+    if (backupOf(token, Optional.empty()).length > MAX_BYTES) {
       return Operation.reply(TOO_MANY_NAMES);
     }
-    return () -> store(name, token, line(name, token, Optional.of(secret)), timeout);
+    return () ->
+        store(name, token, line(name, token, Optional.empty(), Optional.of(secret)), timeout);
   }
 
   private Operation update(String name, Call call, Duration timeout) {
@@ -203,6 +255,62 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         tokens
             .change(new TokenRecord.SetRights(name, rights), timeout)
             .thenApply(result -> changed("updated", name, result));
+  }
+
+  private Operation trust(String name, Parameters parameters, Duration timeout) {
+    Optional<TrustRule> rule =
+        parameters.flag("none") ? Optional.empty() : Optional.of(ruleIn(parameters));
+    if (!tokens.supportsRoles()) {
+      return Operation.reply(OLD_NODES);
+    } else if (rule.filter(it -> !issuers.contains(it.issuer())).isPresent()) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "The issuer must be one of this node's ringo.http.oidc.issuers: " + issuers + "."));
+    }
+    return () ->
+        tokens
+            .read(timeout)
+            .thenCompose(
+                image ->
+                    image
+                        .flatMap(it -> it.find(name))
+                        .map(token -> setTrust(name, token, rule, timeout))
+                        .orElseGet(
+                            () ->
+                                completedFuture(
+                                    changed(
+                                        "updated",
+                                        name,
+                                        image.isPresent()
+                                            ? ProposalOutcome.REJECTED
+                                            : ProposalOutcome.UNAVAILABLE))));
+  }
+
+  private static TrustRule ruleIn(Parameters parameters) {
+    return new TrustRule(
+        fieldIn(parameters, "issuer"),
+        fieldIn(parameters, "audience"),
+        fieldIn(parameters, "claim"),
+        fieldIn(parameters, "value"));
+  }
+
+  private static String fieldIn(Parameters parameters, String name) {
+    String text =
+        new String(
+            parameters.latin1(name).orElse("").getBytes(StandardCharsets.ISO_8859_1),
+            StandardCharsets.UTF_8);
+    if (!TRUST_FIELD.matcher(text).matches()) {
+      parameters.refuse(
+          ErrorCode.BAD_PARAMETER, "A trust rule needs " + name + ", with 1 to 256 characters.");
+    }
+    return text;
+  }
+
+  private CompletionStage<HttpResponse> setTrust(
+      String name, Token token, Optional<TrustRule> rule, Duration timeout) {
+    return tokens
+        .change(new TokenRecord.SetTrust(name, token.hash(), rule), timeout)
+        .thenApply(result -> changed("updated", name, result));
   }
 
   private static Token.Rights rightsIn(Parameters parameters) {

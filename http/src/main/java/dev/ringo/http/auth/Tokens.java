@@ -9,9 +9,11 @@ import akka.actor.typed.ExtensionId;
 import dev.ringo.embedded.Services;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.FormatVersion;
 import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.metadata.image.TokensImage;
+import dev.ringo.metadata.image.TrustRule;
 import dev.ringo.metadata.log.ProposalOutcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +36,9 @@ public final class Tokens implements Extension {
 
   static final String UNCONFIRMED =
       "This node cannot check permissions until it has caught up with its cluster. Try another node, or start the missing ones.";
+
+  static final String OLD_NODES =
+      "Roles and temporary credentials work once all nodes are upgraded to release 0.3.0.";
 
   private static final String UNKNOWN =
       "This node does not know the token, and cannot reach a majority to look it up. See 'ringo status'.";
@@ -61,6 +66,7 @@ public final class Tokens implements Extension {
   private final TokenSettings settings;
   private final Optional<TokenHolder> administrator;
   private final Optional<MasterKey> masterKey;
+  private final Optional<SessionTokens> sessions;
   private final FirstToken first;
 
   /** The tokens that have been used here, with the state of their rate limits. */
@@ -77,6 +83,7 @@ public final class Tokens implements Extension {
             .adminSecret()
             .map(secret -> TokenHolder.of(settings.adminName(), adminToken(secret)));
     masterKey = MasterKey.of(system.settings().config(), settings);
+    sessions = masterKey.map(SessionTokens::new);
     first = new FirstToken(settings.directory());
     log.subscribe(
         delta -> {
@@ -193,6 +200,12 @@ public final class Tokens implements Extension {
 
   /** Finds the holder of a secret. */
   CompletionStage<Lookup> find(String secret) {
+    if (secret.startsWith(Session.BEARER_PREFIX)) {
+      Optional<Session> session = sessions.flatMap(it -> it.openBearer(secret));
+      if (session.isPresent()) {
+        return find(session.get());
+      }
+    }
     byte[] hash = Secret.hash(secret);
     String name =
         administrator
@@ -212,7 +225,38 @@ public final class Tokens implements Extension {
         : log.sync(TIMEOUT).thenApply(isSynced -> new Lookup(findLocally(name, matches), isSynced));
   }
 
-  private Optional<TokenHolder> findLocally(String name, Predicate<TokenHolder> matches) {
+  /** Finds the role of a session, with its current permissions. */
+  CompletionStage<Lookup> find(Session session) {
+    return find(session.claims().role(), role -> isRoleOf(session, role))
+        .thenApply(it -> new Lookup(it.holder().map(role -> role.in(session)), it.isConclusive()));
+  }
+
+  /** The session of a web identity ends with the rule that has admitted it. */
+  private boolean isRoleOf(Session session, TokenHolder role) {
+    Session.Claims claims = session.claims();
+    return role.token().hash().equals(claims.roleHash())
+        && (claims.trust() == null || trustOf(role).equals(Optional.of(claims.trust())));
+  }
+
+  /** The administrator who is configured on the node has no rule, even if a token has that name. */
+  Optional<TrustRule> trustOf(TokenHolder role) {
+    TokensImage image = image();
+    return image
+        .find(role.name())
+        .filter(it -> it.hash().equals(role.token().hash()))
+        .flatMap(any -> image.trustOf(role.name()));
+  }
+
+  boolean supportsRoles() {
+    return log.image().formatVersion() >= FormatVersion.RELEASE_0_3;
+  }
+
+  /** Returns empty without a master key. */
+  Optional<SessionTokens> sessions() {
+    return sessions;
+  }
+
+  Optional<TokenHolder> findLocally(String name, Predicate<TokenHolder> matches) {
     return administrator
         .filter(admin -> admin.name().equals(name))
         .filter(matches)
@@ -249,6 +293,7 @@ public final class Tokens implements Extension {
   boolean isValid(TokenHolder holder) {
     return !holder.isExpired()
         && findLocally(holder.name(), now -> now.matches(holder.hash()) && now.hasGrantsOf(holder))
+            .filter(now -> holder.session().map(it -> isRoleOf(it, now)).orElse(true))
             .isPresent();
   }
 
@@ -259,9 +304,17 @@ public final class Tokens implements Extension {
         : masterKey.flatMap(key -> key.secretAccessKey(token));
   }
 
-  /** See {@link Token#sealedKey}. Requires a master key. */
-  String seal(String tokenHash, String secretAccessKey) {
-    return masterKey.orElseThrow().seal(tokenHash, secretAccessKey);
+  /** Returns the access key of a holder, which is that of its session if it has one. */
+  Optional<Credentials> credentialsOf(TokenHolder holder) {
+    return holder.session().isPresent()
+        ? holder.session().map(Session::credentials)
+        : secretAccessKey(holder.token())
+            .map(secret -> new Credentials(holder.name(), secret, Optional.empty()));
+  }
+
+  /** Requires {@link #hasMasterKey}. */
+  MasterKey masterKey() {
+    return masterKey.orElseThrow();
   }
 
   boolean hasMasterKey() {

@@ -36,6 +36,8 @@ public final class AccessRecord {
   public String id;
   public String forwardedFor;
   public String token;
+  public String subject;
+  public String session;
   public String claimedToken;
   public String method;
   public String operation;

@@ -23,6 +23,21 @@ public interface Caller {
     return may(permission, Optional.of(bucket));
   }
 
+  /**
+   * Returns the caller with the rights that its session policy leaves it for an S3 operation. One
+   * with such a policy has none otherwise.
+   *
+   * @param operation such as {@code GetObject}
+   */
+  default Caller forOperation(String operation, boolean hasKey, boolean hasVersion) {
+    return this;
+  }
+
+  /** Whether a session policy narrows the caller's rights. */
+  default boolean hasPolicy() {
+    return false;
+  }
+
   default boolean mayRead(DomainName name) {
     return may(Permission.READ, Optional.of(name));
   }

@@ -61,6 +61,7 @@ public enum Route {
   ERASURES("/mon/erasures", GET, HEAD),
   TOKENS("/mon/tokens", GET, HEAD),
   TOKEN("/mon/tokens/<name>", POST, PUT, DELETE),
+  SIGN_IN("/mon/sign-in", GET, HEAD, POST),
   MEMBERS("/cluster/members", GET, HEAD),
   MEMBER("/cluster/members/<address>", GET, HEAD, PUT, DELETE),
   SHARDS("/cluster/shards/<name>", GET, HEAD),
@@ -205,7 +206,7 @@ public enum Route {
   /** Whether requests need no token. */
   public boolean isPublic() {
     return switch (this) {
-      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> true;
+      case PAGE, OPEN_API, INVITATION, SIGN_IN, READY, ALIVE, UNKNOWN -> true;
       default -> false;
     };
   }
@@ -240,7 +241,7 @@ public enum Route {
   /** Returns the permission that a call needs. A route that is missing here does not compile. */
   public RequiredPermission requiredPermission(Call call) {
     return switch (this) {
-      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredPermission.NOTHING;
+      case PAGE, OPEN_API, INVITATION, SIGN_IN, READY, ALIVE, UNKNOWN -> RequiredPermission.NOTHING;
       case DOMAINS, NODES, LOAD, HEALTH, JOBS, METRICS, RESET_RING, RESET_DOMAINS ->
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);

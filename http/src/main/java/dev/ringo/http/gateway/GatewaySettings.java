@@ -12,6 +12,7 @@ import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.log.AccessLog;
+import dev.ringo.http.sso.OidcSettings;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.OpenFiles;
 import dev.ringo.model.ValueLimits;
@@ -49,6 +50,7 @@ public record GatewaySettings(
     Timeouts timeouts,
     Duration heartbeatInterval,
     S3Settings s3,
+    OidcSettings oidc,
     ServerSettings server) {
 
   /** The measured 25 kB of an idle connection with TLS, and its free buffers. */
@@ -136,6 +138,7 @@ public record GatewaySettings(
         timeouts,
         heartbeat,
         S3Settings.of(config),
+        OidcSettings.of(config),
         server);
   }
 

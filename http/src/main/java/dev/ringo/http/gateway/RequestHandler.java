@@ -8,6 +8,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.http.auth.Access;
 import dev.ringo.http.auth.AccessKeys;
+import dev.ringo.http.auth.Roles;
 import dev.ringo.http.auth.TokenRequests;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.AccessRecord;
@@ -28,6 +29,9 @@ import dev.ringo.http.gateway.data.ReplicaCountRequests;
 import dev.ringo.http.gateway.data.RetentionRequests;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
+import dev.ringo.http.sso.Providers;
+import dev.ringo.http.sso.SignInRequests;
+import dev.ringo.http.sso.StsRequests;
 import dev.ringo.model.Failure;
 import dev.ringo.rpc.tls.Certificates;
 import io.opentelemetry.api.trace.Span;
@@ -61,6 +65,7 @@ final class RequestHandler implements PortHandler {
   private final ErasureRequests erasures;
   private final Access access;
   private final TokenRequests tokens;
+  private final SignInRequests signIn;
   private final Metrics metrics;
   private final Monitoring monitoring;
   private final S3Bridge bridge;
@@ -77,7 +82,7 @@ final class RequestHandler implements PortHandler {
     this.coding = new CodingRequests(context.client(), context.coding());
     this.erasures = new ErasureRequests(context.client());
     this.access = new Access(known);
-    this.tokens = new TokenRequests(known, uploads);
+    this.tokens = new TokenRequests(known, uploads, settings.oidc().issuers());
     this.metrics = metrics;
     this.monitoring =
         new Monitoring(
@@ -90,7 +95,13 @@ final class RequestHandler implements PortHandler {
     AccessKeys keys = new AccessKeys(access);
     boolean isTls = Certificates.of(system.settings().config()).isPresent();
     this.bridge = new S3Bridge(shares, keys, metrics.buckets(), settings.s3().port(), isTls);
-    this.s3 = new S3RequestHandler(context, settings, isTls, keys, metrics, shares);
+    Roles roles = new Roles(known, context.timeouts().put());
+    Providers providers = new Providers(settings.oidc());
+    this.signIn =
+        new SignInRequests(
+            settings.oidc(), providers, roles, shares.of(Connections.PUBLIC).uploads());
+    StsRequests sts = new StsRequests(keys, roles, providers);
+    this.s3 = new S3RequestHandler(context, settings, isTls, keys, sts, metrics, shares);
   }
 
   /** Returns the handler for the S3 port of the same gateway. */
@@ -231,6 +242,7 @@ final class RequestHandler implements PortHandler {
       case STATE, PROOF -> own.proofs().of(call);
       case ERASURES -> erasures.list(call, context.clock()::now);
       case TOKENS, TOKEN -> tokens.of(call);
+      case SIGN_IN -> signIn.of(call);
       case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> own.management().of(call);
       default -> monitoring.of(call);
     };

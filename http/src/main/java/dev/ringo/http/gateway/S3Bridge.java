@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.http.auth.AccessKeys;
+import dev.ringo.http.auth.Credentials;
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
@@ -165,26 +166,24 @@ record S3Bridge(
       throw S3Error.INVALID_ARGUMENT.exception(
           "The endpoint must have the form https://HOST:PORT.");
     }
-    String secret =
+    Credentials key =
         keys.areRequired()
-            ? keys.secretOf(request.caller())
+            ? keys.credentialsOf(request.caller())
                 .orElseThrow(
                     () ->
                         S3Error.INVALID_REQUEST.exception(
                             "Links need access keys. Set ringo.http.s3.master-key-file on all nodes."))
-            : "any";
+            : new Credentials("any", "any", Optional.empty());
     // Browsers send the host in lower case, and omit a default port.
     URI origin =
         URI.create(
             endpoint
                 .toLowerCase(Locale.ROOT)
                 .replaceFirst(endpoint.startsWith("https") ? ":443$" : ":80$", ""));
+    Map<String, String> parameters = new HashMap<>();
+    request.parameter("versionId").ifPresent(id -> parameters.put("versionId", id));
+    key.sessionToken().ifPresent(token -> parameters.put("X-Amz-Security-Token", token));
     return SignatureV4.presign(
-        origin,
-        head.path(),
-        request.parameter("versionId").map(id -> Map.of("versionId", id)).orElse(Map.of()),
-        keys.areRequired() ? request.caller().name() : "any",
-        secret,
-        validity);
+        origin, head.path(), parameters, key.keyId(), key.secret(), validity);
   }
 }

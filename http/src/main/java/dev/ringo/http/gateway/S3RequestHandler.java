@@ -30,12 +30,11 @@ import dev.ringo.http.s3.signing.RequestHead;
 import dev.ringo.http.s3.signing.Signature;
 import dev.ringo.http.s3.signing.SignatureChain;
 import dev.ringo.http.s3.signing.VerifiedBody;
+import dev.ringo.http.sso.StsRequests;
 import dev.ringo.retention.BucketRules;
 import dev.ringo.ring.DomainName;
 import io.opentelemetry.api.trace.Span;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +55,7 @@ final class S3RequestHandler implements PortHandler {
   private final boolean allowsSignatureV2;
   private final boolean isTls;
   private final AccessKeys keys;
+  private final StsRequests sts;
   private final Metrics metrics;
   private final TokenShares shares;
   private final int maxConnections;
@@ -66,6 +66,7 @@ final class S3RequestHandler implements PortHandler {
       GatewaySettings settings,
       boolean isTls,
       AccessKeys keys,
+      StsRequests sts,
       Metrics metrics,
       TokenShares shares) {
     this.context = context;
@@ -73,6 +74,7 @@ final class S3RequestHandler implements PortHandler {
     this.allowsSignatureV2 = settings.s3().allowsSignatureV2();
     this.isTls = isTls;
     this.keys = keys;
+    this.sts = sts;
     this.metrics = metrics;
     this.shares = shares;
     this.maxConnections = settings.maxConnections();
@@ -188,6 +190,8 @@ final class S3RequestHandler implements PortHandler {
     private CompletionStage<HttpResponse> dispatch(RequestHead head) {
       if (method.equals("OPTIONS")) {
         return completedFuture(preflight(head));
+      } else if (StsRequests.matches(head, hosts)) {
+        return serveSts(head);
       }
       Optional<Signature> signature = Signature.in(head, hosts);
       if (signature.isPresent()) {
@@ -205,6 +209,20 @@ final class S3RequestHandler implements PortHandler {
       }
       return execute(
           request(head, AccessKeys.Grant.ANONYMOUS, Optional::empty), AccessKeys.Grant.ANONYMOUS);
+    }
+
+    /** The body comes before the signature can be verified, so it counts as an anonymous one. */
+    private CompletionStage<HttpResponse> serveSts(RequestHead head) {
+      route = "sts";
+      return completedFuture(head)
+          .thenCompose(
+              any ->
+                  bodyOf(head, AccessKeys.Grant.ANONYMOUS, Optional::empty)
+                      .document(
+                          StsRequests.MAX_BODY_BYTES,
+                          form ->
+                              sts.handle(http, head, form, id.text(), it -> route = "sts:" + it)))
+          .exceptionally(failure -> S3Exception.of(failure, id.text()).stsReply(id.text()));
     }
 
     private HttpResponse preflight(RequestHead head) {
@@ -239,8 +257,7 @@ final class S3RequestHandler implements PortHandler {
         throw S3Error.INVALID_REQUEST.exception(
             "Signature V2 is turned off: use AWS4-HMAC-SHA256. In boto3, set signature_version to s3v4.");
       }
-      signature.checkTime(Instant.now());
-      return keys.admit(http, signature.keyId(), signature::isMadeWith, context.timeouts().put())
+      return keys.admit(http, signature, context.timeouts().put())
           .thenApply(grant -> grant.secret().isPresent() ? grant : withoutSecret(head, grant));
     }
 
@@ -261,20 +278,19 @@ final class S3RequestHandler implements PortHandler {
 
     private S3Request request(
         RequestHead head, AccessKeys.Grant grant, Supplier<Optional<SignatureChain>> chain) {
-      Map<String, String> headers = head.bodyHeaders();
-      if (grant.secret().isPresent()
-          && !headers.getOrDefault("x-amz-security-token", "").isEmpty()) {
-        throw S3Error.INVALID_TOKEN.exception(
-            "Session tokens are not supported: unset AWS_SESSION_TOKEN.");
-      }
+      return head.toRequest(hosts, grant.caller(), bodyOf(head, grant, chain));
+    }
+
+    private VerifiedBody bodyOf(
+        RequestHead head, AccessKeys.Grant grant, Supplier<Optional<SignatureChain>> chain) {
       body =
           Optional.of(
               new VerifiedBody(
                   handlers(grant).uploads(),
                   http.addAttribute(StreamedBody.METER, grant.bodyMeter()),
-                  headers,
+                  head.bodyHeaders(),
                   chain));
-      return head.toRequest(hosts, grant.caller(), body.get());
+      return body.get();
     }
 
     private CompletionStage<HttpResponse> execute(S3Request request, AccessKeys.Grant grant) {
@@ -283,7 +299,9 @@ final class S3RequestHandler implements PortHandler {
       route = "s3:" + operation.name();
       span = Tracing.begin(request, route);
       metrics.buckets().count(request.bucket(), request.isRead());
-      return authorize(request, operation, !grant.equals(AccessKeys.Grant.ANONYMOUS))
+      S3Request own =
+          request.asOperation(operation.name(), request.parameter("versionId").isPresent());
+      return authorize(own, operation, !grant.equals(AccessKeys.Grant.ANONYMOUS))
           .thenCompose(
               allowed -> {
                 admit(grant);

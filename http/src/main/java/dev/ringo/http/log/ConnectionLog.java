@@ -135,6 +135,8 @@ public final class ConnectionLog {
       String requestId,
       String client,
       String token,
+      String subject,
+      String session,
       String claimedToken,
       String method,
       String operation,
@@ -229,6 +231,8 @@ public final class ConnectionLog {
           NetUtil.toAddressString(
               access.forwardedFor == null ? peer : log.proxies.client(peer, access.forwardedFor)),
           access.token,
+          access.subject,
+          access.session,
           access.claimedToken,
           encode(access.method, MAX_WORD_BYTES),
           access.operation,

@@ -3,6 +3,7 @@ package dev.ringo.http.reply;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.ringo.metadata.image.TrustRule;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,5 +20,6 @@ public record TokenLine(
     Optional<String> expires,
     Optional<Long> requests,
     Optional<Long> bytes,
+    Optional<TrustRule> trust,
     Optional<String> accessKeyId,
     Optional<String> secretAccessKey) {}

@@ -45,8 +45,8 @@ export function AccessKeys() {
           <thead><tr><th scope="col">Name</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><td /></tr></thead>
           <tbody>${shown.map((token) => html`
             <tr key=${token.name}>
-              <th scope="row">${token.name}</th><td>${permissionsOf(token)}</td><td class="wide">${token.expires ? time(new Date(token.expires)) : 'never'}</td>
-              <td><${Confirm} label="Revoke" isDangerous action=${() => api.revokeToken(token.name).then(refresh)}>Revoke ${token.name}? Its share links stop working too.<//></td>
+              <th scope="row">${token.name}</th><td>${permissionsOf(token)}${token.trust && html`<div class="dim">Role for ${token.trust.claim} = ${token.trust.value} at ${token.trust.issuer}</div>`}</td><td class="wide">${token.expires ? time(new Date(token.expires)) : 'never'}</td>
+              <td><${Confirm} label="Revoke" isDangerous action=${() => api.revokeToken(token.name).then(refresh)}>Revoke ${token.name}? Its share links and temporary credentials stop working too.<//></td>
             </tr>`)}</tbody>
         </table>
         ${more}

@@ -52,6 +52,7 @@ async function parseError(response) {
 
 /** The sessionStorage key of the token, which lasts as long as the tab. */
 const TOKEN = 'ringo-token';
+const PERSON = 'ringo-person';
 
 let onUnauthorized = () => {};
 
@@ -60,7 +61,10 @@ export const whenUnauthorized = (call) => { onUnauthorized = call; };
 
 export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
 
-export const signOut = () => sessionStorage.removeItem(TOKEN);
+/** Returns the name and role of a person who has signed in through the identity provider. */
+export const person = () => sessionStorage.getItem(PERSON);
+
+export const signOut = () => [TOKEN, PERSON].forEach((key) => sessionStorage.removeItem(key));
 
 /**
  * Like fetch, which cannot report the progress of an upload.
@@ -115,11 +119,16 @@ export async function send(path, { onProgress, signal, ...options } = {}, timeou
 const json = async (path, timeoutMs) => (await send(path, {}, timeoutMs)).json();
 
 /** Keeps a token if the gateway accepts it. */
-export async function signIn(token) {
+export async function signIn(token, name = '') {
   if (!/^[!-~]+$/.test(token)) throw new ApiError('A token contains only ASCII characters and no spaces.');
   await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } }, READ_TIMEOUT_MS);
   sessionStorage.setItem(TOKEN, token);
+  sessionStorage.setItem(PERSON, name);
 }
+
+export const signInOffer = () => json('/mon/sign-in');
+export const beginSignIn = async () => (await send('/mon/sign-in', { method: 'POST' }, WRITE_TIMEOUT_MS)).json();
+export const finishSignIn = async (form) => (await send('/mon/sign-in?finish', { method: 'POST', body: form }, WRITE_TIMEOUT_MS)).json();
 
 export const health = () => json('/mon/ring/health?timeout=2000');
 export const jobs = () => json('/mon/ring/jobs?timeout=2000');

@@ -1,6 +1,6 @@
 // The page of a bucket: a folder's objects, an object's versions, or the settings.
 
-import { ApiError, encode, parseXml, textOf } from './api.js';
+import { ApiError, encode, parseXml, person, textOf } from './api.js';
 import { Confirm, Copyable, Field, Prompt, errorMessage, useRequest } from './components.js';
 import { ObjectCount } from './count.js';
 import { linkTo } from './domains.js';
@@ -121,7 +121,7 @@ function Share({ bucket, version }) {
   };
   return html`
     <${Prompt} label="Share" button="Create link" isDangerous action=${action}>
-      <p>Anybody with the link can download this version, until it expires or your token is revoked.</p>
+      <p>Anybody with the link can download this version, until it expires or your token is revoked.${person() && ' It also expires eight hours after you signed in.'}</p>
       <${Field} label="Valid for"><select name="validity"><option value="1h">1 hour</option><option value="1d">1 day</option><option value="7d">7 days</option></select><//>
       <${Field} label="S3 endpoint"><input name="endpoint" type="url" placeholder="this node's" /><//>
       ${url && html`<${Copyable} label="the link" text=${url} />`}

@@ -10,9 +10,10 @@ import { Charts } from './charts.js';
 import { Jobs } from './jobs.js';
 import { Nodes } from './nodes.js';
 import { Overview } from './overview.js';
-import { Field, Form, usePoll, errorMessage } from './components.js';
+import { usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
+import { SignIn, isReturning } from './sign-in.js';
 import { Uploads, clearUploads } from './upload.js';
 
 /** Reads the URL fragment `#PAGE/DOMAIN/KEY`. The page of data has no name. The URL is untrusted input. */
@@ -83,27 +84,9 @@ const Pages = ({ page }) => html`
       <a href=${href} aria-current=${pages.includes(page) && 'page'}>${title}</a>`)}
   </nav>`;
 
-/** Asks for a token, which is kept until the tab is closed. */
-function SignIn({ reason, onDone }) {
-  const action = async ({ token }) => {
-    await api.signIn(token.value.trim());
-    onDone();
-  };
-  return html`
-    <main>
-      <section aria-labelledby="sign-in">
-        <h1 id="sign-in">Sign in</h1>
-        <p>${reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
-        <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
-          <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
-        <//>
-      </section>
-    </main>`;
-}
-
 function Console() {
   const route = useRoute();
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useState(isReturning ? 'You can also use a token.' : '');
   useEffect(() => api.whenUnauthorized(setReason), []);
   const signOut = () => {
     clearUploads();
@@ -114,6 +97,7 @@ function Console() {
     <header>
       <img src="/page/icon.svg" alt="" width="24" height="24" /> <b>Ringo</b> <span class="dim wide">${location.host}</span>
       ${!reason && html`<${Pages} page=${route.page} />`}
+      ${!reason && api.person() && html`<bdi class="dim wide person">${api.person()}</bdi>`}
       ${!reason && api.isSignedIn() && html`<button type="button" class="link" onClick=${signOut}>Sign out</button>`}
     </header>
     ${reason ? html`<${SignIn} reason=${reason} onDone=${() => setReason('')} />` : html`<${Page} route=${route} />`}`;

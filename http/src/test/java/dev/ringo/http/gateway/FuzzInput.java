@@ -8,10 +8,12 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.HeaderDates;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.signing.RequestHead;
+import dev.ringo.http.sso.StsRequests;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -60,7 +62,7 @@ record FuzzInput(String options, String template) {
 
   /** Whether the input can authenticate, by its options or as a form. */
   boolean hasCredentials() {
-    return has("signed") || template.contains("{policy-signature}");
+    return has("signed") || template.contains("{policy-signature}") || template.contains("{jwt}");
   }
 
   byte[] toBytes(Credentials credentials, Map<String, String> names) {
@@ -131,6 +133,7 @@ record FuzzInput(String options, String template) {
     } catch (S3Exception | IndexOutOfBoundsException e) {
       return body;
     }
+    boolean isSts = StsRequests.matches(head, List.of());
     Map<String, String> headers = new TreeMap<>(head.headers());
     headers.keySet().removeIf(name -> !name.equals("host") && !name.startsWith("x-amz-"));
     Map<String, String> query = new TreeMap<>();
@@ -144,8 +147,10 @@ record FuzzInput(String options, String template) {
             join(query, "=", "&"),
             join(headers, ":", "\n").replaceAll("[ \t]+", " ") + "\n",
             signed,
-            headers.getOrDefault("x-amz-content-sha256", ""));
-    String scope = now.substring(0, 8) + "/us-east-1/s3/aws4_request";
+            isSts
+                ? hash(body.getBytes(ISO_8859_1))
+                : headers.getOrDefault("x-amz-content-sha256", ""));
+    String scope = now.substring(0, 8) + "/us-east-1/" + (isSts ? "sts" : "s3") + "/aws4_request";
     byte[] key = ("AWS4" + credentials.secretKey()).getBytes(UTF_8);
     for (String part : scope.split("/", -1)) {
       key = Digests.hmacSha256(key, part);

@@ -76,6 +76,7 @@ public final class GatewayFuzzer implements AutoCloseable {
   private final AppenderBase<ILoggingEvent> errorLog = errorLog();
   private final Map<String, String> names = new HashMap<>();
   private final ExecutorService sender = Executors.newSingleThreadExecutor();
+  private final FakeIssuer issuer = new FakeIssuer();
   private final Path directory;
   private final RealNode node;
   private final FuzzInput.Credentials credentials;
@@ -90,10 +91,12 @@ public final class GatewayFuzzer implements AutoCloseable {
             ringo.http { access-log = "%s", access-log-keys = on, trusted-proxies = ["127.0.0.1"] }
             ringo.http { access-log-max-file-size = 10 MiB, access-log-max-rotated-files = 1 }
             ringo.http.heartbeat-interval = 200 ms
+            ringo.http.oidc { issuers = ["%s"], console { client-id = ringo, url = "https://ringo/" } }
             """
                 .formatted(
                     Files.writeString(directory.resolve("token"), ADMIN),
-                    directory.resolve("log")));
+                    directory.resolve("log"),
+                    issuer.url()));
     node.eventually(() -> assertThat(node.send("GET", "/ready", "").status()).isEqualTo(200));
     JsonNode token =
         new ObjectMapper()
@@ -102,6 +105,10 @@ public final class GatewayFuzzer implements AutoCloseable {
     credentials =
         new FuzzInput.Credentials(
             "fuzzer", token.get("secret_access_key").asText(), token.get("token").asText());
+    admin(
+        "POST",
+        "/mon/tokens/fuzzer?trust&audience=ringo&claim=sub&value=ada&issuer=" + issuer.url(),
+        "");
     repair();
     rootLogger().addAppender(errorLog);
   }
@@ -133,6 +140,7 @@ public final class GatewayFuzzer implements AutoCloseable {
 
   /** Creates again what inputs may have deleted. */
   void repair() {
+    names.put("jwt", issuer.sign(issuer.claims()));
     admin("POST", "/mon/data/domain?create", "");
     admin("POST", "/mon/data/domain/key", "value");
     admin("POST", "/mon/table/table?create", "");
@@ -270,6 +278,7 @@ public final class GatewayFuzzer implements AutoCloseable {
     rootLogger().detachAppender(errorLog);
     sender.shutdown();
     node.close();
+    issuer.close();
     try (Stream<Path> files = Files.list(directory)) {
       files.forEach(GatewayFuzzer::delete);
     }

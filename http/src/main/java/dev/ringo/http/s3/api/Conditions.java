@@ -61,7 +61,7 @@ final class Conditions {
       return options;
     } else if (!match.orElse("*").equals("*") || !noneMatch.orElse("*").equals("*")) {
       // The outcome would confirm a guess of the content.
-      request.require(Permission.READ);
+      request.asOperation("GetObject", false).require(Permission.READ);
     }
     return options.withCondition(
         current -> {

@@ -56,7 +56,9 @@ record CopySource(
                         HEADER + " must have the form BUCKET/KEY, in URL-encoded UTF-8."));
     DomainName domain = S3Request.domainOf(names.bucket());
     String key = names.key();
-    request.at(names.bucket(), key).require(Permission.READ);
+    S3Request read =
+        request.at(names.bucket(), key).asOperation("GetObject", names.version().isPresent());
+    read.require(Permission.READ);
     Arguments.checkKey(key);
     Optional<VersionId> id = names.version().map(Arguments::parseVersion);
     return store

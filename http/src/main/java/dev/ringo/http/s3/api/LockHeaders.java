@@ -40,7 +40,7 @@ final class LockHeaders {
       return metadata;
     }
     // As for a later lock: it keeps even administrators from erasing the key.
-    request.require(Permission.WRITE);
+    request.asOperation("PutObjectRetention", false).require(Permission.WRITE);
     requireObjectLock(bucket);
     ObjectLock lock =
         new ObjectLock(

@@ -162,7 +162,9 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
   /** Removes the named versions of one key at once, and then applies the other targets in turn. */
   private CompletionStage<List<Outcome>> deleteOfKey(
       S3Request request, Bucket bucket, List<Target> targets, AtomicReference<S3Exception> outage) {
-    if (!request.may(Permission.WRITE)) {
+    if (!targets.stream()
+        .map(it -> request.asOperation("DeleteObject", it.version().isPresent()))
+        .allMatch(it -> it.may(Permission.WRITE))) {
       S3Exception denied = request.denied(Permission.WRITE);
       return completedFuture(targets.stream().<Outcome>map(it -> new Failed(it, denied)).toList());
     }

@@ -17,15 +17,19 @@ public enum S3Error {
   ENTITY_TOO_LARGE(400, "EntityTooLarge"),
   ENTITY_TOO_SMALL(400, "EntityTooSmall"),
   EXPIRED_TOKEN(400, "ExpiredToken"),
+  EXPIRED_WEB_IDENTITY(400, "ExpiredTokenException"),
+  IDP_COMMUNICATION_ERROR(503, "IDPCommunicationError"),
   ILLEGAL_VERSIONING_CONFIGURATION(400, "IllegalVersioningConfigurationException"),
   INCOMPLETE_BODY(400, "IncompleteBody"),
   INSUFFICIENT_STORAGE(507, "InsufficientStorage"),
   INTERNAL_ERROR(500, "InternalError"),
   INVALID_ACCESS_KEY_ID(403, "InvalidAccessKeyId"),
+  INVALID_ACTION(400, "InvalidAction"),
   INVALID_ARGUMENT(400, "InvalidArgument"),
   INVALID_BUCKET_NAME(400, "InvalidBucketName"),
   INVALID_BUCKET_STATE(409, "InvalidBucketState"),
   INVALID_DIGEST(400, "InvalidDigest"),
+  INVALID_IDENTITY_TOKEN(400, "InvalidIdentityToken"),
   INVALID_PART(400, "InvalidPart"),
   INVALID_PART_NUMBER(416, "InvalidPartNumber"),
   INVALID_PART_ORDER(400, "InvalidPartOrder"),
@@ -38,6 +42,7 @@ public enum S3Error {
   INVALID_URI(400, "InvalidURI"),
   KEY_TOO_LONG(400, "KeyTooLongError"),
   MALFORMED_POLICY(400, "MalformedPolicy"),
+  MALFORMED_POLICY_DOCUMENT(400, "MalformedPolicyDocument"),
   MALFORMED_POST_REQUEST(400, "MalformedPOSTRequest"),
   MALFORMED_TRAILER(400, "MalformedTrailerError"),
   MALFORMED_XML(400, "MalformedXML"),
@@ -62,7 +67,8 @@ public enum S3Error {
   REQUEST_TIMEOUT(400, "RequestTimeout"),
   SERVICE_UNAVAILABLE(503, "ServiceUnavailable"),
   SIGNATURE_DOES_NOT_MATCH(403, "SignatureDoesNotMatch"),
-  SLOW_DOWN(503, "SlowDown");
+  SLOW_DOWN(503, "SlowDown"),
+  VALIDATION_ERROR(400, "ValidationError");
 
   private final int status;
   private final String code;

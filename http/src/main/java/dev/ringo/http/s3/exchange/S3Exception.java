@@ -70,14 +70,18 @@ public final class S3Exception extends RuntimeException {
 
   /** Returns the reply for any failure, and logs an unexpected one. */
   public static HttpResponse replyFor(Throwable failure, String requestId) {
+    return of(failure, requestId).reply(requestId);
+  }
+
+  /** Translates any failure, and logs an unexpected one. */
+  public static S3Exception of(Throwable failure, String requestId) {
     return causing(failure)
         .orElseGet(
             () -> {
               LOG.error("Request {} failed unexpectedly", requestId, failure);
               return S3Error.INTERNAL_ERROR.exception(
                   "Internal error; see the node's log. If this was a write, its outcome is unknown.");
-            })
-        .reply(requestId);
+            });
   }
 
   public S3Error error() {
@@ -93,11 +97,24 @@ public final class S3Exception extends RuntimeException {
 
   /** Returns the reply, with S3's {@code Error} document. */
   public HttpResponse reply(String requestId) {
+    return reply(describeIn(XmlWriter.error()).add("RequestId", requestId));
+  }
+
+  /** Returns the reply, with the {@code ErrorResponse} document of STS. */
+  public HttpResponse stsReply(String requestId) {
     XmlWriter xml =
-        XmlWriter.error()
-            .add("Code", error.code())
-            .add("Message", UNPRINTABLE.matcher(getMessage()).replaceAll("?"))
-            .add("RequestId", requestId);
+        XmlWriter.ofSts("ErrorResponse")
+            .start("Error")
+            .add("Type", error.status() < 500 ? "Sender" : "Receiver");
+    return reply(describeIn(xml).end().add("RequestId", requestId));
+  }
+
+  private XmlWriter describeIn(XmlWriter xml) {
+    return xml.add("Code", error.code())
+        .add("Message", UNPRINTABLE.matcher(getMessage()).replaceAll("?"));
+  }
+
+  private HttpResponse reply(XmlWriter xml) {
     return HttpResponse.create()
         .withStatus(error.status())
         .addHeaders(headers)

@@ -45,6 +45,11 @@ public record S3Request(
     return new S3Request(method, bucket, key, parameters, headers, other, body);
   }
 
+  /** Returns this request with the rights for an operation; see {@link Caller#forOperation}. */
+  public S3Request asOperation(String operation, boolean hasVersion) {
+    return withCaller(caller.forOperation(operation, !key.isEmpty(), hasVersion));
+  }
+
   /** Returns the domain of the request's bucket. */
   public DomainName domain() {
     return domainOf(bucket);
@@ -87,6 +92,11 @@ public record S3Request(
   }
 
   public S3Exception denied(Permission permission) {
+    if (caller.hasPolicy()) {
+      return S3Error.ACCESS_DENIED.exception(
+          "The session policy does not allow this request, or its role lacks the permission %s."
+              .formatted(permission.word()));
+    }
     return S3Error.ACCESS_DENIED.exception(
         caller.mayAtSomeKey(permission, domain())
             ? "The access key has the permission %s only for some key prefixes of '%s', and this request is not within one."

@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -37,6 +38,11 @@ record FormPolicy(Map<String, String> fields) implements Signature {
   private static final Pattern EXEMPT =
       Pattern.compile(
           "awsaccesskeyid|policy|signature|x-amz-signature|x-amz-checksum-.*|x-ignore-.*");
+
+  @Override
+  public Optional<String> sessionToken() {
+    return Optional.ofNullable(fields.get(RequestHead.SESSION_TOKEN)).filter(it -> !it.isEmpty());
+  }
 
   @Override
   public boolean isVersion2() {

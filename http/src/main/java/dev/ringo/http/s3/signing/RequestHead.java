@@ -38,6 +38,8 @@ public record RequestHead(
 
   static final String AMZ = "x-amz-";
 
+  static final String SESSION_TOKEN = "x-amz-security-token";
+
   /** The only parameter that may be repeated. The order of its values has no meaning. */
   static final String REPEATABLE = "events";
 
@@ -54,7 +56,7 @@ public record RequestHead(
           "x-amz-date",
           "x-amz-decoded-content-length",
           "x-amz-expires",
-          "x-amz-security-token",
+          SESSION_TOKEN,
           "x-amz-signature",
           "x-amz-signedheaders",
           "x-amz-trailer",
@@ -96,7 +98,8 @@ public record RequestHead(
         headers);
   }
 
-  private static Map<String, String> parseQuery(String query) {
+  /** Parses a query or the body of a form, or throws an S3 error. */
+  public static Map<String, String> parseQuery(String query) {
     Map<String, String> parameters = new LinkedHashMap<>();
     String[] pairs = query.replace('+', ' ').split("&", MAX_FIELDS + 1);
     requireFew(pairs.length);
@@ -138,6 +141,13 @@ public record RequestHead(
 
   public Optional<String> header(String lowerCaseName) {
     return Optional.ofNullable(headers.get(lowerCaseName));
+  }
+
+  Optional<String> sessionToken() {
+    return header(SESSION_TOKEN)
+        .or(() -> Optional.ofNullable(parameters.get("X-Amz-Security-Token")))
+        .or(() -> Optional.ofNullable(parameters.get(SESSION_TOKEN)))
+        .filter(it -> !it.isEmpty());
   }
 
   public boolean isRead() {

@@ -27,6 +27,9 @@ public interface Signature {
 
   String keyId();
 
+  /** Returns the session token that comes with a temporary access key. */
+  Optional<String> sessionToken();
+
   boolean isVersion2();
 
   /** Throws an S3 error unless the signature is valid at a time. */

@@ -67,6 +67,11 @@ record SignatureV2(
   }
 
   @Override
+  public Optional<String> sessionToken() {
+    return head.sessionToken();
+  }
+
+  @Override
   public boolean isVersion2() {
     return true;
   }

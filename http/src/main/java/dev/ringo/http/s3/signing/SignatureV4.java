@@ -1,5 +1,6 @@
 package dev.ringo.http.s3.signing;
 
+import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.HeaderDates;
 import dev.ringo.http.s3.exchange.S3Error;
@@ -11,6 +12,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +39,8 @@ public final class SignatureV4 implements Signature {
   /** Verified scopes are cached. */
   private static final int MAX_SCOPE_CHARS = 128;
 
-  private static final String SCOPE_END = "/s3/aws4_request";
+  private static final String S3_SCOPE_END = "/s3/aws4_request";
+  private static final String STS_SCOPE_END = "/sts/aws4_request";
 
   private final RequestHead head;
   private final boolean isPresigned;
@@ -51,37 +54,45 @@ public final class SignatureV4 implements Signature {
   private final String timestamp;
 
   /** Takes the fields by the names that they have in a presigned URL. */
-  private SignatureV4(RequestHead head, boolean isPresigned, Map<String, String> fields) {
+  private SignatureV4(
+      RequestHead head,
+      boolean isPresigned,
+      Map<String, String> fields,
+      Optional<String> stsBodyHash) {
     this.head = head;
     this.isPresigned = isPresigned;
     signedHeaders = required(fields, "X-Amz-SignedHeaders");
     signedNames = signedHeaders.split(";", -1);
     signature = required(fields, SIGNATURE);
-    payloadHash =
-        isPresigned
-            ? head.effectiveHeaders().getOrDefault(PAYLOAD_HASH, UNSIGNED_PAYLOAD)
-            : head.header(PAYLOAD_HASH)
-                .orElseThrow(
-                    () ->
-                        S3Error.INVALID_REQUEST.exception(
-                            "The header " + PAYLOAD_HASH + " is required."));
+    payloadHash = stsBodyHash.orElseGet(this::declaredPayloadHash);
     Optional<String> amzDate =
         isPresigned ? Optional.of(required(fields, "X-Amz-Date")) : head.header("x-amz-date");
     time = parseTime(amzDate);
     timestamp = amzDate.isPresent() ? amzDate.get() : HeaderDates.TIMESTAMP.format(time);
     String credential = required(fields, "X-Amz-Credential");
-    int region = credential.lastIndexOf('/', credential.length() - SCOPE_END.length() - 1);
+    String scopeEnd = stsBodyHash.isPresent() ? STS_SCOPE_END : S3_SCOPE_END;
+    int region = credential.lastIndexOf('/', credential.length() - scopeEnd.length() - 1);
     int day = credential.lastIndexOf('/', region - 1);
-    if (!credential.endsWith(SCOPE_END)
+    if (!credential.endsWith(scopeEnd)
         || credential.length() - region > MAX_SCOPE_CHARS
         || day < 0
         || !timestamp.startsWith(credential.substring(day + 1, region) + "T")) {
       throw malformed(
-          "The credential must be KEY/DAY/REGION" + SCOPE_END + ", with the day of the request.");
+          "The credential must be KEY/DAY/REGION" + scopeEnd + ", with the day of the request.");
     }
     keyId = credential.substring(0, day);
     scope = credential.substring(day + 1);
     checkSignedHeaders();
+  }
+
+  private String declaredPayloadHash() {
+    return isPresigned
+        ? head.effectiveHeaders().getOrDefault(PAYLOAD_HASH, UNSIGNED_PAYLOAD)
+        : head.header(PAYLOAD_HASH)
+            .orElseThrow(
+                () ->
+                    S3Error.INVALID_REQUEST.exception(
+                        "The header " + PAYLOAD_HASH + " is required."));
   }
 
   /**
@@ -90,20 +101,29 @@ public final class SignatureV4 implements Signature {
    * @throws S3Exception if it is missing or malformed, or omits a header that it has to cover
    */
   public static SignatureV4 of(RequestHead head) {
+    return read(head, Optional.empty());
+  }
+
+  /** Like {@link #of}, for a request to STS, whose signature always covers its body. */
+  public static SignatureV4 ofSts(RequestHead head, byte[] body) {
+    return read(head, Optional.of(HexFormat.of().formatHex(Digests.sha256().digest(body))));
+  }
+
+  private static SignatureV4 read(RequestHead head, Optional<String> stsBodyHash) {
     String header = head.header("authorization").orElse("");
     String algorithm = head.parameters().getOrDefault("X-Amz-Algorithm", "");
     if (!header.isEmpty() && (!algorithm.isEmpty() || head.parameters().containsKey(SIGNATURE))) {
       throw S3Error.INVALID_ARGUMENT.exception(
           "A presigned request must not have an Authorization header.");
     } else if (algorithm.equals(ALGORITHM)) {
-      return new SignatureV4(head, true, head.parameters());
+      return new SignatureV4(head, true, head.parameters(), stsBodyHash);
     } else if (header.startsWith(ALGORITHM + " ")) {
       Map<String, String> fields = new HashMap<>();
       for (String field : header.substring(ALGORITHM.length()).split(",", 3)) {
         String[] parts = field.trim().split("=", 2);
         fields.put("X-Amz-" + parts[0], parts.length == 1 ? "" : parts[1]);
       }
-      return new SignatureV4(head, false, fields);
+      return new SignatureV4(head, false, fields, stsBodyHash);
     }
     throw S3Error.INVALID_REQUEST.exception("The signature's algorithm must be " + ALGORITHM + ".");
   }
@@ -120,7 +140,7 @@ public final class SignatureV4 implements Signature {
       String secret,
       Duration validity) {
     String timestamp = HeaderDates.TIMESTAMP.format(Instant.now());
-    String scope = timestamp.substring(0, timestamp.indexOf('T')) + "/us-east-1" + SCOPE_END;
+    String scope = timestamp.substring(0, timestamp.indexOf('T')) + "/us-east-1" + S3_SCOPE_END;
     Map<String, String> query = new TreeMap<>(parameters);
     query.putAll(
         Map.of(
@@ -187,6 +207,11 @@ public final class SignatureV4 implements Signature {
         throw S3Error.ACCESS_DENIED.exception("The header " + name + " must be signed.");
       }
     }
+  }
+
+  @Override
+  public Optional<String> sessionToken() {
+    return head.sessionToken();
   }
 
   @Override

@@ -32,6 +32,11 @@ public final class XmlWriter {
     return new XmlWriter().start(root, "xmlns=\"" + NAMESPACE + "\"");
   }
 
+  /** Starts a document whose root is in the namespace of STS. */
+  public static XmlWriter ofSts(String root) {
+    return new XmlWriter().start(root, "xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\"");
+  }
+
   /** Starts an error document, which has no namespace. */
   public static XmlWriter error() {
     return withoutNamespace("Error");

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import software.amazon.awssdk.checksums.DefaultChecksumAlgorithm;
 import software.amazon.awssdk.http.ContentStreamProvider;
@@ -16,9 +17,14 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.SignRequest;
 import software.amazon.awssdk.http.auth.spi.signer.SignedRequest;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 
 /** Signs requests with the AWS SDK, as an implementation that is independent of ours. */
-public record SdkSigner(String keyId, String secret) {
+public record SdkSigner(String keyId, String secret, Optional<String> sessionToken) {
+
+  public SdkSigner(String keyId, String secret) {
+    this(keyId, secret, Optional.empty());
+  }
 
   public enum Mode {
     HASHED,
@@ -37,6 +43,21 @@ public record SdkSigner(String keyId, String secret) {
 
   /** Signs a request with headers of the form {@code Name: value}. A URL is valid for an hour. */
   public Signed sign(Mode mode, String method, String target, String body, String... headers) {
+    return sign("s3", mode, method, target, body, headers);
+  }
+
+  /** Signs a form for STS. */
+  public Signed signForSts(String form) {
+    return sign("sts", Mode.HASHED, "POST", "/", form);
+  }
+
+  private Signed sign(
+      String service, Mode mode, String method, String target, String body, String... headers) {
+    AwsCredentialsIdentity identity =
+        sessionToken
+            .<AwsCredentialsIdentity>map(
+                it -> AwsSessionCredentialsIdentity.create(keyId, secret, it))
+            .orElse(AwsCredentialsIdentity.create(keyId, secret));
     SdkHttpRequest.Builder request =
         SdkHttpRequest.builder()
             .method(SdkHttpMethod.fromValue(method))
@@ -46,10 +67,10 @@ public record SdkSigner(String keyId, String secret) {
         .map(header -> header.split(": ", 2))
         .forEach(parts -> request.appendHeader(parts[0], parts[1]));
     var signing =
-        SignRequest.builder(AwsCredentialsIdentity.create(keyId, secret))
+        SignRequest.builder(identity)
             .request(request.build())
             .payload(ContentStreamProvider.fromByteArray(body.getBytes(ISO_8859_1)))
-            .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+            .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
             .putProperty(AwsV4HttpSigner.REGION_NAME, "eu-north-1")
             .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
             .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)

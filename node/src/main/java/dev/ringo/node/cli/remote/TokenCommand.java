@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.reply.TokenLine;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -194,7 +196,9 @@ public final class TokenCommand {
               .filter(i -> !names.get(i).isEmpty())
               .mapToObj(i -> PERMISSIONS.get(i) + ":" + String.join(",", names.get(i)))
               .collect(Collectors.joining(" "));
-      table.add(token.name(), permissions, token.expires(), token.requests(), token.bytes());
+      String trust = token.trust().map(it -> " trusts:" + it.claim() + "=" + it.value()).orElse("");
+      table.add(
+          token.name(), permissions + trust, token.expires(), token.requests(), token.bytes());
     }
     json.printReply(table, lines);
   }
@@ -210,6 +214,70 @@ public final class TokenCommand {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     gateway.post(path(name) + "?update&" + permissions.query()).text();
+    json.report("updated: " + name, Json.object("updated", name));
+  }
+
+  /** A trust rule, or none. */
+  private static final class Trusted {
+    @ArgGroup(exclusive = false)
+    private Rule rule;
+
+    @Option(names = "--none", description = "Removes the rule.")
+    private boolean none;
+  }
+
+  private static final class Rule {
+    @Option(
+        names = "--issuer",
+        required = true,
+        paramLabel = "URL",
+        description = "One of the nodes' ringo.http.oidc.issuers.")
+    private String issuer;
+
+    @Option(
+        names = "--audience",
+        required = true,
+        paramLabel = "NAME",
+        description = "The JWT's audience. For the console, its client id.")
+    private String audience;
+
+    @Option(
+        names = "--claim",
+        required = true,
+        paramLabel = "NAME=VALUE",
+        description =
+            "A claim that has or contains the value, or with VALUE* begins with it. Write a nested"
+                + " one like /realm_access/roles.")
+    private String claim;
+
+    String query() {
+      String[] parts = claim.split("=", 2);
+      if (parts.length < 2) {
+        throw CommandFailure.usage("--claim " + claim + ": must be like groups=photographers");
+      }
+      return parameter("issuer", issuer)
+          + parameter("audience", audience)
+          + parameter("claim", parts[0])
+          + parameter("value", parts[1]);
+    }
+  }
+
+  @Command(
+      name = "trust",
+      description =
+          "Lets people or workloads with a JWT assume a token as a role. It replaces the token's rule,"
+              + " and ends the sessions that an earlier one has admitted.",
+      footer = {
+        "  ringo token trust photos --issuer https://id.example.com --audience ringo --claim groups=photographers",
+        "  ringo token trust photos --none"
+      })
+  static void trust(
+      @Parameters(paramLabel = "TOKEN_NAME", description = "As shown by 'ringo token list'.")
+          String name,
+      @ArgGroup(multiplicity = "1") Trusted trusted,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    gateway.post(path(name) + "?trust" + (trusted.none ? "&none" : trusted.rule.query())).text();
     json.report("updated: " + name, Json.object("updated", name));
   }
 

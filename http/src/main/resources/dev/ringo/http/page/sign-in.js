@@ -1,0 +1,72 @@
+// Signing in, with a token or through the identity provider. Either lasts until the tab is closed.
+
+import * as api from './api.js';
+import { Field, Form, errorMessage, useRequest } from './components.js';
+import { html, useEffect, useState } from './preact.js';
+
+/** The sessionStorage key of a sign-in that this tab has begun, and of the page that it was on. */
+const PENDING = 'ringo-sign-in';
+
+/** The parameters with which the provider has redirected here. They are untrusted, and leave the URL at once. */
+let redirect = new URLSearchParams(location.search);
+const pending = JSON.parse(sessionStorage.getItem(PENDING)) ?? { attempt: '', hash: '' };
+export const isReturning = redirect.has('state');
+if (isReturning) {
+  sessionStorage.removeItem(PENDING);
+  history.replaceState(null, '', `/${pending.hash}`);
+}
+
+async function begin() {
+  const { url, attempt } = await api.beginSignIn();
+  sessionStorage.setItem(PENDING, JSON.stringify({ attempt, hash: location.hash }));
+  location.assign(url);
+}
+
+/** Returns the person's name and roles, once. */
+async function finish() {
+  if (!redirect.has('state')) return undefined;
+  const form = redirect;
+  redirect = new URLSearchParams();
+  form.set('attempt', pending.attempt);
+  return api.finishSignIn(form);
+}
+
+function Provider({ onDone }) {
+  const { value: offer } = useRequest(api.signInOffer);
+  const { value: person, error } = useRequest(finish);
+  const assume = async ({ role, token }) => {
+    await api.signIn(token, `${person.name} as ${role}`);
+    onDone();
+  };
+  const [failure, setFailure] = useState();
+  useEffect(() => { if (person?.roles.length === 1) assume(person.roles[0]).catch(setFailure); }, [person]);
+  if (person?.roles.length > 1) {
+    return html`
+      <${Form} label="Choose a role" buttons=${['Continue']} action=${({ chosen }) => assume(person.roles[chosen.selectedIndex])}>
+        <${Field} label=${`Role for ${person.name}`}><select name="chosen">${person.roles.map(({ role }) => html`<option>${role}</option>`)}</select><//>
+      <//>`;
+  }
+  return html`
+    ${(error ?? failure) && html`<p class="lost" role="alert">${errorMessage(error ?? failure)}</p>`}
+    ${offer?.console && (new URL(offer.console).origin === location.origin
+      ? html`<${Form} label="Single sign-on" buttons=${['Use single sign-on']} action=${begin} />`
+      : html`<p>Single sign-on is at <a href=${offer.console}>${offer.console}</a>.</p>`)}`;
+}
+
+export function SignIn({ reason, onDone }) {
+  const action = async ({ token }) => {
+    await api.signIn(token.value.trim());
+    onDone();
+  };
+  return html`
+    <main>
+      <section aria-labelledby="sign-in">
+        <h1 id="sign-in">Sign in</h1>
+        <${Provider} onDone=${onDone} />
+        <p>${reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
+        <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
+          <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
+        <//>
+      </section>
+    </main>`;
+}
