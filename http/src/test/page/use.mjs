@@ -71,7 +71,8 @@ test('a domain is created, and its values are put, looked at and downloaded', as
   await page.getByText('This key has no value.').waitFor();
 
   await page.getByText('Erasure coding', { exact: true }).click();
-  await page.getByRole('button', { name: 'Set coding' }).click();
+  await page.getByRole('button', { name: 'Set coding …' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Set coding' }).click();
   await page.getByText(/Nothing was changed: .*needs/).waitFor();
 });
 
@@ -116,7 +117,13 @@ test('a key of a table is changed only if nobody else has changed it', async (t)
   await form.getByLabel('Key', { exact: true }).fill('a/1');
   await form.getByLabel('Value').fill('<b>Ada</b>');
   await press('Set');
+  await form.getByText('Stored: a/1.').waitFor();
+  await form.getByLabel('Key', { exact: true }).fill('a/1');
+  await press('Set');
+  await form.locator('[data-state=failed]').waitFor();
   await page.getByRole('link', { name: 'a/1' }).click();
+  await press('Replace …');
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
   await page.getByText(/^Version \d+$/).waitFor();
   assert.equal(await page.locator('.values pre').textContent(), '<b>Ada</b>');
 

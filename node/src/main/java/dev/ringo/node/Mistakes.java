@@ -35,7 +35,7 @@ final class Mistakes {
         parameters.size() > 1
             && parameters.get(0).originalStringValues().stream().anyMatch(it -> it.contains("/"));
     return hasSlash && List.of("DOMAIN", "BUCKET", "TABLE").contains(parameters.get(0).paramLabel())
-        ? "; give the name and the key as two arguments, without s3://"
+        ? "; give the name without s3:// or a slash, and any key as the next argument"
         : "";
   }
 

@@ -62,7 +62,7 @@ final class CommandLineTest {
         "put d ; Missing required parameter: 'KEY'",
         "delete d k ; 'ringo rm BUCKET KEY' deletes an object",
         "rm d ; 'ringo delete' deletes a whole bucket",
-        "rm s3://d/k ; as two arguments",
+        "rm s3://d/k ; as the next argument",
         "get d ; 'ringo ls BUCKET' lists its keys",
         "cat d k ; 'ringo get DOMAIN KEY' prints one value",
         "table delete t ; 'ringo table drop' deletes a whole table",

@@ -168,7 +168,7 @@ function VersionRow({ bucket, version, versioning, isShown, onShow, onChange }) 
       ${!isMarker && html`<${Download} path=${path} kind="link" read=${() => objects.storedBytes(bucket, version)} />`}
       ${!isMarker && !isLatest && ask('Restore', isSuspended, `Make a copy of this version the current one?${
         isSuspended ? ' Versioning is suspended, so it replaces the version null for good.' : ''}`, () => objects.restore(bucket, version))}
-      ${isMarker ? ask('Remove delete marker', false, `Remove this delete marker? No content is lost.${successor}`, () => objects.remove(bucket, version))
+      ${isMarker ? ask('Remove delete marker', true, `Remove this delete marker? No content is lost.${successor}`, () => objects.remove(bucket, version))
         : ask('Delete version permanently', true, `Delete version ${id}? Its content is lost, and cannot be restored.${successor}`, () => objects.remove(bucket, version))}
     </li>`;
 }

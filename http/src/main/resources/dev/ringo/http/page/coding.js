@@ -23,7 +23,8 @@ export function Coding({ domain }) {
       ${coding.shortage && html` <strong>${coding.shortage}.</strong>`}
     </p>
     <ul>${(coding.chunks ?? []).map(({ status, count, description }) => html`<li key=${status}>${counted(count, 'chunk')}: ${description}</li>`)}</ul>
-    <${Form} label="Erasure coding" buttons=${['Set coding']} action=${save}>
+    <${Form} label="Erasure coding" buttons=${['Set coding']} action=${save} dangerous="Set coding"
+      ask=${({ code }) => `Set the coding to ${code.value}? Chunks that have been converted stay so.`}>
       <${Field} label="Code"><select name="code">${CODES.map((code) => html`<option value=${code}>${code}</option>`)}</select><//>
       <${Field} label="After days"><input name="days" type="number" min="1" defaultValue="7" required /><//>
       <p class="dim">A conversion cannot be undone.</p>

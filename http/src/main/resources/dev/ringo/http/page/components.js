@@ -77,18 +77,19 @@ export const Check = ({ label, name }) => html`<label class="check"><input type=
  *
  * @param buttons the button labels, the default first
  * @param action receives the fields and the label of the pressed button, and returns the message to display
- * @param dangerous the label of the button that exposes or destroys data
- * @param ask receives the fields, and returns the question that the dangerous button asks first
+ * @param dangerous the label of the button that exposes or destroys data, or a list of them
+ * @param ask receives the fields and the label of a dangerous button, and returns the question that it asks first
  */
 export function Form({ label, buttons, action, dangerous, ask, children }) {
   const [status, setStatus] = useState({});
   const [asked, setAsked] = useState();
+  const isDangerous = (button) => [dangerous].flat().includes(button);
   const submit = (event) => {
     event.preventDefault();
     if (status.state === 'busy') return;
     const form = event.currentTarget;
     const button = event.submitter?.value ?? buttons[0];
-    if (ask && button === dangerous) setAsked({ form, question: ask(form.elements) });
+    if (ask && isDangerous(button)) setAsked({ form, button, question: ask(form.elements, button) });
     else run(form, button);
   };
   const run = async (form, button) => {
@@ -101,15 +102,15 @@ export function Form({ label, buttons, action, dangerous, ask, children }) {
       setStatus({ state: 'failed', message: isKnown ? error.message : 'The node did not respond. The request may still have succeeded.' });
     }
   };
-  const styleOf = (name, i) => (name === dangerous ? `danger ${ask ? 'quiet' : ''}` : (i > 0 && buttons[0] !== CANCEL) || name === CANCEL ? 'quiet' : '');
+  const styleOf = (name, i) => (isDangerous(name) ? `danger ${ask ? 'quiet' : ''}` : (i > 0 && buttons[0] !== CANCEL) || name === CANCEL ? 'quiet' : '');
   return html`
     ${asked && html`
-      <${Question} label=${dangerous} isDangerous action=${() => { run(asked.form, dangerous); }} onClose=${() => setAsked()}>${asked.question}<//>`}
+      <${Question} label=${asked.button} isDangerous action=${() => { run(asked.form, asked.button); }} onClose=${() => setAsked()}>${asked.question}<//>`}
     <form aria-label=${label} onSubmit=${submit}>
       ${children}
       <div class="buttons">
         ${buttons.map((name, i) => html`
-          <button class=${styleOf(name, i)} value=${name} formnovalidate=${name === CANCEL} aria-disabled=${status.state === 'busy'}>${name}${ask && name === dangerous && ' …'}</button>`)}
+          <button class=${styleOf(name, i)} value=${name} formnovalidate=${name === CANCEL} aria-disabled=${status.state === 'busy'}>${name}${ask && isDangerous(name) && ' …'}</button>`)}
         <span role="status" data-state=${status.state}>${status.message}</span>
       </div>
     </form>`;

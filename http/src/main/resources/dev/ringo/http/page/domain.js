@@ -12,6 +12,7 @@ import { TableValue, Versions } from './value.js';
 
 const CHUNKS = 10;
 
+const REPLACE = 'Replace';
 const DELETE = 'Delete key permanently';
 
 /** Puts a value. For a table, sets or deletes a key on condition that its version has not changed. */
@@ -38,7 +39,7 @@ function Put({ domain, folder, path, version, onDone }) {
     const seen = at === path ? version : undefined;
     try {
       if (button === DELETE) await api.remove(domain, at, seen || undefined);
-      else await (domain.table ? api.set(domain, at, body, seen) : put(at, body));
+      else await (domain.table ? api.set(domain, at, body, seen ?? 0) : put(at, body));
     } finally {
       // Reload after a conflict too, to show the other writer's value.
       onDone();
@@ -46,8 +47,8 @@ function Put({ domain, folder, path, version, onDone }) {
     return `${button === DELETE ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
   };
   return html`
-    <${Form} label="Put a value" buttons=${domain.table ? ['Set', DELETE] : ['Put']} action=${action}
-      dangerous=${DELETE} ask=${({ key }) => html`Delete the key <bdi>${key.value}</bdi>? Its value is lost, and cannot be restored.`}>
+    <${Form} label="Put a value" buttons=${domain.table ? [version ? REPLACE : 'Set', DELETE] : ['Put']} action=${action}
+      dangerous=${[REPLACE, DELETE]} ask=${({ key }, button) => html`${button === DELETE ? 'Delete' : 'Overwrite'} the key <bdi>${key.value}</bdi>? Its value is lost, and cannot be restored.`}>
       <h4>${domain.table ? 'Set a key' : path ? 'Add a value' : 'Put a value'}</h4>
       <${Field} label="Key"><input name="key" required autocomplete="off" spellcheck="false"
         key=${path ?? folder} defaultValue=${name} /><//>

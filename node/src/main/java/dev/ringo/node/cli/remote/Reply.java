@@ -103,7 +103,8 @@ public final class Reply {
       case "is-a-domain" ->
           CommandFailure.failed(
               "this name belongs to a bucket or domain: use the commands without 'table'");
-      case "no-such-key" -> CommandFailure.notFound("the key has no values");
+      case "no-such-key" ->
+          CommandFailure.notFound("the key has no values, or was deleted: see 'ringo versions'");
       case "version-conflict", "key-exists", "token-exists" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.

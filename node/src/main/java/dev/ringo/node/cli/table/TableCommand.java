@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** The commands for tables. */
 @Command(
     name = "table",
-    description = "Creates, reads and changes tables, which are mutable maps.",
+    description = "Creates, reads and changes tables, which are mutable maps. Keys never expire.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = TableWatchCommand.class,
     footer = {
