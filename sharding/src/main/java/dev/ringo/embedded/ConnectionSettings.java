@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The settings of a client with its own actor system. They ignore system properties. */
 final class ConnectionSettings {
@@ -73,11 +74,15 @@ final class ConnectionSettings {
         .formatted(seeds.stream().map(Address::hostPort).toList(), timeout().toSeconds());
   }
 
-  /** Returns the configuration of the next actor system. Addresses may change between calls. */
-  Config next() throws IOException {
+  /**
+   * Returns the configuration of the next actor system. Addresses may change between calls.
+   *
+   * @param known nodes to ask besides the seeds
+   */
+  Config next(List<Address> known) throws IOException {
     Set<String> addresses = new LinkedHashSet<>();
     Optional<InetAddress> first = Optional.empty();
-    for (Address seed : seeds) {
+    for (Address seed : Stream.concat(seeds.stream(), known.stream()).toList()) {
       addresses.add(seed.toString());
       // A node answers only to its own address, which may be the IP address of the given name.
       Optional<InetAddress> ip = resolve(seed);

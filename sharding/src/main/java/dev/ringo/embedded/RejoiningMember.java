@@ -3,17 +3,21 @@ package dev.ringo.embedded;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
+import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.internal.ClientMember;
 import dev.ringo.client.internal.ClientServices;
+import dev.ringo.cluster.Membership;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +48,9 @@ final class RejoiningMember implements ClientMember {
   /** The longest wait for a member to stop, and for the next one to join. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
+  /** Requests that wait for a replacement keep their values, and no other limit counts them. */
+  private static final int MAX_WAITING = 256;
+
   private record Member(ActorSystem<?> system, ClientServices services) {}
 
   private final ConnectionSettings settings;
@@ -54,6 +62,9 @@ final class RejoiningMember implements ClientMember {
    * Whether the current member has ever reached a node. Until then, Akka keeps asking the seeds.
    */
   private boolean hasJoined = true;
+
+  /** The nodes that a member has last known. Any of them will do if the seeds are gone. */
+  private List<Address> nodes = List.of();
 
   // Guarded by this.
   private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -74,13 +85,13 @@ final class RejoiningMember implements ClientMember {
       throw e;
     }
     checkedNanos = System.nanoTime();
-    scheduleCheck(CHECK_INTERVAL);
+    scheduleCheck(Duration.ZERO);
   }
 
   private Member start() {
     ActorSystem<Void> system;
     try {
-      system = ActorSystem.create(Behaviors.empty(), settings.systemName(), settings.next());
+      system = ActorSystem.create(Behaviors.empty(), settings.systemName(), settings.next(nodes));
     } catch (IOException e) {
       throw new UncheckedIOException("the client finds no address to listen at: " + e, e);
     }
@@ -121,7 +132,7 @@ final class RejoiningMember implements ClientMember {
   @Override
   public <T> CompletionStage<T> call(Function<ClientServices, CompletionStage<T>> request) {
     synchronized (this) {
-      if (mustReplace()) {
+      if (mustReplace() && waiting.size() < MAX_WAITING) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         waiting.add(() -> turn.complete(null));
         return turn.thenCompose(now -> request.apply(services()));
@@ -134,8 +145,23 @@ final class RejoiningMember implements ClientMember {
   public <T> Source<T, NotUsed> source(Function<ClientServices, Source<T, NotUsed>> source) {
     return Source.fromMaterializer(
             (materializer, attributes) ->
-                Source.completionStageSource(call(it -> completedFuture(source.apply(it)))))
+                Source.completionStageSource(
+                    call(it -> completedFuture(explained(source.apply(it), it)))))
         .mapMaterializedValue(any -> NotUsed.getInstance());
+  }
+
+  /** To a member that is stopping, it looks as if no node had the data. */
+  private <T> Source<T, NotUsed> explained(Source<T, NotUsed> source, ClientServices used) {
+    return source.mapError(
+        Throwable.class,
+        failure ->
+            isCurrent(used)
+                ? failure
+                : new IllegalStateException("the connection was closed, or has rejoined", failure));
+  }
+
+  private synchronized boolean isCurrent(ClientServices services) {
+    return !isClosed && !isReplacing && services().equals(services);
   }
 
   /** After a pause, a request may come before any timer, and before the member notices anything. */
@@ -166,6 +192,14 @@ final class RejoiningMember implements ClientMember {
   private synchronized boolean isLost() {
     boolean reachesNodes = !services().view().membership().reachable().isEmpty();
     hasJoined |= reachesNodes;
+    if (reachesNodes) {
+      nodes =
+          StreamSupport.stream(
+                  Cluster.get(member.system()).state().getMembers().spliterator(), false)
+              .filter(it -> it.hasRole(Membership.STORE_ROLE))
+              .map(it -> it.address())
+              .toList();
+    }
     isReplacing |=
         (hasJoined && !reachesNodes)
             || member.system().getWhenTerminated().toCompletableFuture().isDone();

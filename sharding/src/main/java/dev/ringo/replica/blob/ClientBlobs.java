@@ -13,9 +13,15 @@ import dev.ringo.storage.blob.SpooledBlob;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +43,9 @@ public final class ClientBlobs {
   private static final Logger LOG = LoggerFactory.getLogger(ClientBlobs.class);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final String PREFIX = "ringo-client";
+  private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
   /** Blocks in flight per thread. All threads together stay within {@link BlobPusher#WINDOW}. */
   private static final int WINDOW = 4;
 
@@ -57,20 +66,52 @@ public final class ClientBlobs {
   public synchronized IncomingBlob receive(EntryId id) throws IOException {
     // Systems clean their temporary directory.
     if (files.filter(it -> Files.isDirectory(it.incoming())).isEmpty()) {
-      BlobFiles created = new BlobFiles(Files.createTempDirectory("ringo-client"));
+      BlobFiles created = new BlobFiles(Files.createTempDirectory(PREFIX));
       created.clearIncoming();
       files = Optional.of(created);
+      deleteAbandoned(created.incoming().getParent());
     }
     return files.get().receive(id);
+  }
+
+  /** Deletes the old files that this user's killed processes have left beside a directory. */
+  private static void deleteAbandoned(Path own) {
+    FileTime limit = FileTime.from(Instant.now().minus(ABANDONED_AFTER));
+    try (DirectoryStream<Path> others = Files.newDirectoryStream(own.getParent(), PREFIX + "*")) {
+      for (Path other : others) {
+        Path incoming = new BlobFiles(other).incoming();
+        if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
+            && Files.isDirectory(incoming)
+            && newestTime(incoming).compareTo(limit) < 0) {
+          delete(new BlobFiles(other));
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("could not delete abandoned files beside {}: {}", own, e.toString());
+    }
+  }
+
+  private static FileTime newestTime(Path directory) throws IOException {
+    FileTime newest = Files.getLastModifiedTime(directory);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      for (Path entry : entries) {
+        newest = Collections.max(List.of(newest, Files.getLastModifiedTime(entry)));
+      }
+    }
+    return newest;
+  }
+
+  private static void delete(BlobFiles spool) throws IOException {
+    spool.clearIncoming();
+    Files.delete(spool.incoming());
+    Files.delete(spool.incoming().getParent());
   }
 
   /** Deletes the temporary directory. Blocks. */
   public synchronized void close() {
     try {
       if (files.isPresent()) {
-        files.get().clearIncoming();
-        Files.delete(files.get().incoming());
-        Files.delete(files.get().incoming().getParent());
+        delete(files.get());
       }
     } catch (IOException e) {
       LOG.warn("could not delete the temporary files of large values: {}", e.toString());

@@ -3,6 +3,8 @@ package dev.ringo.request.write;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
+import akka.stream.AbruptStageTerminationException;
+import akka.stream.AbruptTerminationException;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.cluster.Membership;
@@ -138,13 +140,32 @@ public final class Puts {
       Function<SpooledBlob, CompletionStage<PutResult>> putBlob) {
     StreamedValue value =
         new StreamedValue(limits(), () -> receive(domain), tooLarge("more"), Puts::notSpooled);
-    return stream
-        .mapAsync(1, bytes -> CompletableFuture.supplyAsync(() -> value.add(bytes), disk))
-        .takeWhile(isAdded -> isAdded)
-        .run(system)
+    CompletionStage<PutResult> terminated =
+        CompletableFuture.completedFuture(
+            new NotStored(new Failure(Reason.UNAVAILABLE, RequestSender.TERMINATED)));
+    CompletionStage<?> received;
+    try {
+      received =
+          stream
+              .mapAsync(1, bytes -> CompletableFuture.supplyAsync(() -> value.add(bytes), disk))
+              .takeWhile(isAdded -> isAdded)
+              .run(system);
+    } catch (IllegalStateException e) {
+      // The actor system starts no more streams.
+      return terminated;
+    }
+    return received
         .thenComposeAsync(end -> value.put(putInline, putBlob), disk)
+        .exceptionallyCompose(
+            failure ->
+                isAbrupt(failure.getCause()) ? terminated : CompletableFuture.failedFuture(failure))
         .whenCompleteAsync((outcome, failure) -> value.close(), disk)
         .thenApplyAsync(outcome -> outcome, system.executionContext());
+  }
+
+  private static boolean isAbrupt(Throwable end) {
+    return end instanceof AbruptStageTerminationException
+        || end instanceof AbruptTerminationException;
   }
 
   IncomingBlob receive(DomainName domain) throws IOException {

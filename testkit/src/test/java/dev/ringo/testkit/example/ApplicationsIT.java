@@ -126,6 +126,16 @@ final class ApplicationsIT {
   }
 
   @Test
+  void closingAConnectionEndsItsStreamsWithAResult() {
+    RingoConnection own = RingoClient.connect(cluster.seeds());
+    Domain<String, String> streams = domain(own, "closed");
+    CompletionStage<PutResult> running = streams.putStream("k", Source.never());
+    own.close();
+    assertThat(await(running)).isInstanceOf(NotStored.class);
+    assertThat(await(streams.putStream("k", Source.empty()))).isInstanceOf(NotStored.class);
+  }
+
+  @Test
   void aClientStreamsAValueOf100Megabytes(@TempDir Path directory) throws IOException {
     byte[] bytes = new byte[100_000_000];
     new Random(1).nextBytes(bytes);

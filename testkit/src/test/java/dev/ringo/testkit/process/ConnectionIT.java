@@ -38,24 +38,27 @@ final class ConnectionIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aProgramContinuesAfterItsPauseAndAfterARestartOfItsNode() throws Exception {
+  void aProgramContinuesAfterAPauseWithoutItsSeedAndAfterARestartOfAllNodes() throws Exception {
     try (ProcessHarness plain = ProcessHarness.inNamespaces(LOGS);
         ProcessHarness cluster = plain.encrypted()) {
       NodeSpec spec = NodeSpec.SMALL.withData(directory);
-      ProcessNode node = cluster.start(spec);
-      startProgram(cluster.certificatesOf(node.id()), node.cluster());
+      List<ProcessNode> nodes = cluster.start(3, spec);
+      ProcessNode seed = nodes.get(0);
+      startProgram(cluster.certificatesOf(seed.id()), seed.cluster());
       assertThat(put("first")).startsWith("Stored");
+      cluster.awaitHealthy(LIMIT);
 
+      seed.kill();
       signal("STOP");
       Awaitility.await("the removal of the client")
           .atMost(LIMIT)
-          .until(() -> node.get("/cluster/members").path("members").size() == 1);
+          .until(() -> nodes.get(1).get("/cluster/members").path("members").size() == 2);
       signal("CONT");
       assertThat(put("after-a-pause")).startsWith("Stored");
 
-      node.kill();
+      nodes.forEach(ProcessNode::kill);
       assertThat(put("without-nodes")).doesNotStartWith("Stored").doesNotContain("forget");
-      cluster.start(spec.withId(node.id()));
+      cluster.start(nodes.stream().map(node -> spec.withId(node.id())).toList());
       Awaitility.await().atMost(LIMIT).until(() -> put("after-a-restart").startsWith("Stored"));
 
       input.close();

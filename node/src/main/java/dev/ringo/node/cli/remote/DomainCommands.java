@@ -361,7 +361,7 @@ public final class DomainCommands {
       name = "rm",
       description =
           "Deletes an object, as S3 does. With versioning, and in a domain, a delete marker hides it,"
-              + " and its versions stay. Exits with 5 if there is no such object.",
+              + " and its versions stay. A domain then counts as a bucket. Exits with 5 if there is no such object.",
       footer = "  ringo rm photos 2026/beach.jpg")
   static void rm(
       @Parameters(paramLabel = "BUCKET", description = "A bucket or domain.") String bucket,
