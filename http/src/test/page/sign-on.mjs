@@ -101,7 +101,7 @@ test('people and workloads get the roles of their groups', async (t) => {
   assert.deepEqual(await buckets(bob), ['salaries']);
 
   const ada = await signIn('ada');
-  await ada.getByText('ada as photos').waitFor();
+  await ada.getByText('ada (role photos)').waitFor();
   assert.deepEqual(await buckets(ada), ['photos']);
   assert.equal(ada.url(), `${url}/#/`);
 

@@ -15,7 +15,7 @@ final class MetadataSnapshotTest {
   @Test
   void aSnapshotKeepsTrustRules() {
     Token token = new Token("hash", Token.Rights.ALL, 1, 0, 0, 0);
-    TrustRule rule = new TrustRule("https://issuer", "audience", "claim", "value");
+    TrustRule rule = new TrustRule("id", "https://issuer", "audience", "claim", "value");
     MetadataImage image =
         new TokenRecord.EnableTokens(Optional.of(token))
             .applyTo(MetadataImage.EMPTY, 1)

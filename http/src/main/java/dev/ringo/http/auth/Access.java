@@ -171,6 +171,9 @@ public record Access(Tokens tokens) {
     AccessRecord.of(call.request()).ifPresent(holder::describeIn);
     if (holder.isExpired()) {
       return refuse(call, EXPIRED);
+    } else if (holder.hasPolicy()) {
+      return refuse(
+          call, ErrorCode.FORBIDDEN.reply("A session with a policy works only on the S3 port."));
     } else if (!required.isMetBy(holder)) {
       return refuse(
           call,

@@ -39,7 +39,7 @@ final class MasterKey {
 
   private final byte[] key;
 
-  private MasterKey(String material) {
+  MasterKey(String material) {
     this.key = Digests.hmacSha256(material.strip().getBytes(UTF_8), "ringo s3 master key");
   }
 

@@ -85,7 +85,7 @@ public record Roles(Tokens tokens, Duration timeout) {
   /** Does not tell whether the role exists. */
   private static S3Exception distrust(String role, WebIdentity identity) {
     return S3Error.ACCESS_DENIED.exception(
-        "No role '%s' trusts the subject '%s' with the audience %s. See 'ringo token trust'."
+        "No role '%s' has a trust rule that matches the subject '%s' with the audience %s and its claims. See 'ringo token list --json'."
             .formatted(role, identity.subject(), identity.claims().getAudience()));
   }
 
@@ -105,10 +105,10 @@ public record Roles(Tokens tokens, Duration timeout) {
     return tokens
         .trustOf(role)
         .filter(isAdmitted)
-        .map(rule -> seal(role, rule, identity.subject(), terms));
+        .map(rule -> seal(role, rule.id(), identity.subject(), terms));
   }
 
-  private Session seal(TokenHolder role, TrustRule rule, String subject, Terms terms) {
+  private Session seal(TokenHolder role, String trustId, String subject, Terms terms) {
     byte[] keyId = new byte[KEY_ID_BYTES];
     RANDOM.nextBytes(keyId);
     long end = Instant.now().plus(terms.duration()).getEpochSecond();
@@ -121,7 +121,7 @@ public record Roles(Tokens tokens, Duration timeout) {
                 "ASIA" + HexFormat.of().withUpperCase().formatHex(keyId),
                 role.name(),
                 role.token().hash(),
-                rule,
+                trustId,
                 subject,
                 terms.name(),
                 terms.policy().map(SessionPolicy::json).orElse(null),

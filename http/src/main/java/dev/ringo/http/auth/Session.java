@@ -2,7 +2,6 @@ package dev.ringo.http.auth;
 
 import dev.ringo.http.exchange.AccessRecord;
 import dev.ringo.metadata.image.Token;
-import dev.ringo.metadata.image.TrustRule;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,7 +15,7 @@ public record Session(Credentials credentials, Claims claims, Optional<SessionPo
    * What a session token holds, under these field names.
    *
    * @param roleHash the {@link Token#hash}, which tells the role from a later one of the same name
-   * @param trust the rule that has admitted a web identity; null for another session
+   * @param trustId of the rule that has admitted a web identity; null for another session
    * @param subject the {@code sub} of a web identity; null for another session
    * @param name chosen by the client, or the person's name in the console
    * @param policy as JSON; null for all rights of the role
@@ -26,7 +25,7 @@ public record Session(Credentials credentials, Claims claims, Optional<SessionPo
       String keyId,
       String role,
       String roleHash,
-      TrustRule trust,
+      String trustId,
       String subject,
       String name,
       String policy,

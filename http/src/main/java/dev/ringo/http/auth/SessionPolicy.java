@@ -13,6 +13,7 @@ import dev.ringo.http.s3.exchange.PolicyJson;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ public final class SessionPolicy {
 
   /** As in AWS, in bytes of JSON without spaces. */
   private static final int MAX_BYTES = 2048;
+
+  private static final int MAX_GRANTS = 256;
 
   private static final String ARN = "arn:aws:s3:::";
   private static final String PREFIX = "s3:prefix";
@@ -52,6 +55,8 @@ public final class SessionPolicy {
     LIST_PARTS("ListMultipartUploadParts", READ, true, "ListParts"),
     DELETE_OBJECT("DeleteObject", WRITE, true, "DeleteObject DeleteObjects"),
     DELETE_VERSION("DeleteObjectVersion", WRITE, true, "DeleteObjectVersion DeleteObjects"),
+    GET_TAGS("GetObjectTagging", READ, true, "GetObjectTagging"),
+    PUT_TAGS("PutObjectTagging", WRITE, true, "PutObjectTagging"),
     LIST_BUCKET("ListBucket", READ, false, "ListObjects ListObjectsV2 HeadBucket"),
     LIST_VERSIONS("ListBucketVersions", READ, false, "ListObjectVersions"),
     LIST_UPLOADS("ListBucketMultipartUploads", READ, false, "ListMultipartUploads"),
@@ -121,15 +126,12 @@ public final class SessionPolicy {
     String json = policy.toString();
     JSON.require(
         json.getBytes(UTF_8).length <= MAX_BYTES, "It has more than " + MAX_BYTES + " bytes.");
-    return new SessionPolicy(
-        json,
-        JSON.oneOrMany(policy.path("Statement"))
-            .flatMap(SessionPolicy::grantsIn)
-            .distinct()
-            .toList());
+    List<Grant> grants = new ArrayList<>();
+    JSON.oneOrMany(policy.path("Statement")).forEach(statement -> addGrants(statement, grants));
+    return new SessionPolicy(json, List.copyOf(grants));
   }
 
-  private static Stream<Grant> grantsIn(JsonNode statement) {
+  private static void addGrants(JsonNode statement, List<Grant> grants) {
     JSON.only(statement, "Sid", "Effect", "Action", "Resource", "Condition");
     String effect = statement.path("Effect").asText();
     JSON.require(effect.equals("Allow"), "The Effect '" + effect + "' is not supported.");
@@ -139,8 +141,19 @@ public final class SessionPolicy {
             .distinct()
             .toList();
     List<String> listed = listedPrefixes(statement.path("Condition"), actions);
-    return JSON.texts(statement.path("Resource")).stream()
-        .flatMap(resource -> grantsOn(resource, actions, listed));
+    int before = grants.size();
+    for (String resource : JSON.texts(statement.path("Resource"))) {
+      grantsOn(resource, actions, listed).forEach(grants::add);
+      JSON.require(
+          grants.size() <= MAX_GRANTS,
+          "It has more than " + MAX_GRANTS + " combinations of action, resource and prefix.");
+    }
+    JSON.require(
+        grants.size() > before,
+        actions.get(0).iamName
+            + " needs a resource like "
+            + ARN
+            + (actions.get(0).isOnObjects ? "BUCKET/*." : "BUCKET."));
   }
 
   private static Stream<Action> named(String name) {

@@ -10,6 +10,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Seals and opens the tokens of {@link Session}s with the master key. Thread-safe. */
 final class SessionTokens {
@@ -17,7 +18,14 @@ final class SessionTokens {
   /** Several times the length with the longest policy and claims. */
   private static final int MAX_CHARS = 16 * 1024;
 
-  private static final int MAX_CACHED_CHARS = 2 << 20;
+  private static final int MAX_CACHED_BYTES = 16 << 20;
+
+  /** The memory of a parsed policy with the most grants. */
+  private static final int POLICY_BYTES = 24 * 1024;
+
+  /** Nimbus skips other characters, so that one token would have endless spellings. */
+  private static final Pattern COMPACT = Pattern.compile("[\\w.-]+");
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final MasterKey key;
@@ -26,8 +34,10 @@ final class SessionTokens {
   /** Has only authentic tokens, so strangers cannot fill it. */
   private final Cache<String, Session> opened =
       Caffeine.newBuilder()
-          .maximumWeight(MAX_CACHED_CHARS)
-          .<String, Session>weigher((token, session) -> token.length())
+          .maximumWeight(MAX_CACHED_BYTES)
+          .<String, Session>weigher(
+              (token, session) ->
+                  3 * token.length() + (session.policy().isPresent() ? POLICY_BYTES : 0))
           .build();
 
   SessionTokens(MasterKey key) {
@@ -51,8 +61,9 @@ final class SessionTokens {
       return Optional.of(known);
     }
     Optional<Session> session =
-        sealer
-            .open(token)
+        Optional.of(token)
+            .filter(COMPACT.asMatchPredicate())
+            .flatMap(sealer::open)
             .map(it -> sessionOf(token, JSON.convertValue(it.getClaims(), Session.Claims.class)));
     session.ifPresent(it -> opened.put(token, it));
     return session;

@@ -12,7 +12,6 @@ import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -86,7 +85,8 @@ record TokenHolder(
   String auditName() {
     return session
         .map(Session::claims)
-        .map(it -> "%s (%s)".formatted(name, Objects.requireNonNullElse(it.subject(), it.name())))
+        .map(it -> it.subject() == null ? "session " + it.name() : "subject " + it.subject())
+        .map(person -> "%s (%s)".formatted(name, person))
         .orElse(name);
   }
 

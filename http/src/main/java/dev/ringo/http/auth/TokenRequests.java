@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,6 +74,11 @@ public record TokenRequests(Tokens tokens, Uploads uploads, List<String> issuers
     if (!tokens.areEnabled()) {
       ErrorCode code = isBackup ? ErrorCode.NO_SUCH_TABLE : ErrorCode.INVALID;
       return Operation.reply(code.reply("Tokens are off: see ringo.http.tokens."));
+    } else if ((isBackup || !call.isGet())
+        && call.caller() instanceof TokenHolder holder
+        && holder.session().isPresent()) {
+      return Operation.reply(
+          ErrorCode.FORBIDDEN.reply("Temporary credentials can only list tokens."));
     }
     Duration timeout = call.timeout(Timeouts::get);
     return call.route() == Route.TOKEN
@@ -90,11 +96,6 @@ public record TokenRequests(Tokens tokens, Uploads uploads, List<String> issuers
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
               "A token name must be 1 to 64 letters, digits, hyphens or underscores. After the first, . @ and + are allowed too."));
-    } else if (!call.is(HttpMethods.DELETE)
-        && call.caller() instanceof TokenHolder holder
-        && holder.session().isPresent()) {
-      return Operation.reply(
-          ErrorCode.FORBIDDEN.reply("Temporary credentials cannot create or change tokens."));
     } else if (call.is(HttpMethods.PUT)) {
       return (Operation.OnBody)
           () ->
@@ -273,21 +274,23 @@ public record TokenRequests(Tokens tokens, Uploads uploads, List<String> issuers
             .thenCompose(
                 image ->
                     image
-                        .flatMap(it -> it.find(name))
-                        .map(token -> setTrust(name, token, rule, timeout))
-                        .orElseGet(
-                            () ->
-                                completedFuture(
-                                    changed(
-                                        "updated",
-                                        name,
-                                        image.isPresent()
-                                            ? ProposalOutcome.REJECTED
-                                            : ProposalOutcome.UNAVAILABLE))));
+                        .map(it -> trust(name, it, rule, timeout))
+                        .orElse(completedFuture(NO_MAJORITY)));
+  }
+
+  /** Keeps the id of an unchanged rule, and so its sessions. */
+  private CompletionStage<HttpResponse> trust(
+      String name, TokensImage image, Optional<TrustRule> wanted, Duration timeout) {
+    Optional<TrustRule> rule = wanted.map(it -> image.trustOf(name).filter(it::isLike).orElse(it));
+    return image
+        .find(name)
+        .map(token -> setTrust(name, token, rule, timeout))
+        .orElse(completedFuture(changed("updated", name, ProposalOutcome.REJECTED)));
   }
 
   private static TrustRule ruleIn(Parameters parameters) {
     return new TrustRule(
+        UUID.randomUUID().toString(),
         fieldIn(parameters, "issuer"),
         fieldIn(parameters, "audience"),
         fieldIn(parameters, "claim"),

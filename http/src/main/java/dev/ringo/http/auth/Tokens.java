@@ -235,7 +235,8 @@ public final class Tokens implements Extension {
   private boolean isRoleOf(Session session, TokenHolder role) {
     Session.Claims claims = session.claims();
     return role.token().hash().equals(claims.roleHash())
-        && (claims.trust() == null || trustOf(role).equals(Optional.of(claims.trust())));
+        && (claims.trustId() == null
+            || trustOf(role).map(TrustRule::id).equals(Optional.of(claims.trustId())));
   }
 
   /** The administrator who is configured on the node has no rule, even if a token has that name. */

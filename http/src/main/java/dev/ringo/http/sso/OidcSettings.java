@@ -54,7 +54,7 @@ public record OidcSettings(
       section.require(
           isSafe(url) && URI.create(url).getPath().equals("/"),
           "console.url",
-          SAFE + ", and the path /");
+          "a URL like https://ringo.example.com:15000/, with the final slash; http only on this machine");
       console =
           Optional.of(
               new Client(

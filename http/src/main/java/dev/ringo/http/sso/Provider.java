@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,7 +127,9 @@ final class Provider {
       OIDCProviderMetadata fresh =
           OIDCProviderMetadata.parse(http.retrieveResource(discovery).getContent());
       if (!fresh.getIssuer().getValue().equals(issuer)) {
-        throw new IOException("it calls itself " + fresh.getIssuer());
+        throw new IOException(
+            "it calls itself '%s': put exactly that into ringo.http.oidc.issuers"
+                .formatted(fresh.getIssuer()));
       }
       Resource set = http.retrieveResource(safe(fresh.getJWKSetURI()).toURL());
       JWKSet.parse(set.getContent());
@@ -135,7 +138,9 @@ final class Provider {
       return set;
     } catch (IOException | GeneralException | ParseException | RuntimeException e) {
       isDown = true;
-      LOG.warn("Cannot fetch the keys of the issuer {}: {}", issuer, e.toString());
+      String hint =
+          e instanceof SSLException ? ". For a private CA, set ringo.http.oidc.ca-file" : "";
+      LOG.warn("Cannot fetch the keys of the issuer {}: {}{}", issuer, e, hint);
       throw new IOException(e);
     }
   }
@@ -149,7 +154,7 @@ final class Provider {
 
   private S3Exception unreachable() {
     return S3Error.IDP_COMMUNICATION_ERROR.exception(
-        "This node cannot reach the issuer " + issuer + ". Its log says why.");
+        "This node cannot get the keys of the issuer " + issuer + ". Its log says why.");
   }
 
   /** Verifies a JWT's signature, issuer and times. A role's rule checks the audience. */

@@ -33,6 +33,10 @@ public final class Providers {
     return entryOf(settings.issuers().get(0)).provider();
   }
 
+  Workers workersOfFirst() {
+    return entryOf(settings.issuers().get(0)).workers();
+  }
+
   /** Verifies a JWT with the keys of its issuer. Throws, or fails with, an {@link S3Exception}. */
   CompletionStage<WebIdentity> verify(String token) {
     SignedJWT jwt;

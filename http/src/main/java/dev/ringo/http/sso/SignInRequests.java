@@ -27,12 +27,14 @@ import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.signing.RequestHead;
+import dev.ringo.throttle.RateLimit;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -46,6 +48,7 @@ public final class SignInRequests {
   private static final int MAX_BODY_BYTES = 16 * 1024;
   private static final Duration ATTEMPT_LIFETIME = Duration.ofMinutes(10);
   private static final Duration SESSION_LIFETIME = Duration.ofHours(8);
+  private static final int REDEMPTIONS_PER_SECOND = 5;
   private static final String PURPOSE = "sign-in";
 
   private final OidcSettings settings;
@@ -54,7 +57,11 @@ public final class SignInRequests {
   private final Uploads uploads;
 
   /** Not those of the issuer, so that a flood of made-up codes does not hold up STS. */
-  private final Workers workers = new Workers();
+  private final Workers redeemers = new Workers();
+
+  /** Anybody can make this node ask the provider. */
+  private final RateLimit redemptions =
+      new RateLimit(REDEMPTIONS_PER_SECOND, Duration.ofSeconds(10));
 
   public SignInRequests(OidcSettings settings, Providers providers, Roles roles, Uploads uploads) {
     this.settings = settings;
@@ -72,7 +79,7 @@ public final class SignInRequests {
       return Operation.reply(
           ErrorCode.INVALID.reply("Single sign-on is off: see ringo.http.oidc.console.client-id."));
     } else if (!call.parameters().flag("finish")) {
-      return () -> answer(call, () -> begin(console.get()));
+      return () -> answer(call, providers.workersOfFirst(), () -> begin(console.get()));
     }
     return (Operation.OnBody)
         () ->
@@ -81,10 +88,12 @@ public final class SignInRequests {
                 MAX_BODY_BYTES,
                 body ->
                     answer(
-                        call, () -> finish(call, console.get(), new String(body.bytes(), UTF_8))));
+                        call,
+                        redeemers,
+                        () -> finish(call, console.get(), new String(body.bytes(), UTF_8))));
   }
 
-  private CompletionStage<HttpResponse> answer(Call call, Supplier<Object> reply) {
+  private CompletionStage<HttpResponse> answer(Call call, Workers workers, Supplier<Object> reply) {
     return roles
         .whenAvailable()
         .thenCompose(ready -> workers.run(reply))
@@ -139,6 +148,10 @@ public final class SignInRequests {
           "The identity provider has refused the sign-in: "
               + form.getOrDefault("error", "no code"));
     }
+    if (redemptions.waitNanos(System.nanoTime()) > 0) {
+      throw S3Error.SLOW_DOWN.exception("Too many sign-ins arrive at this node. Try again.");
+    }
+    redemptions.consume(1, System.nanoTime());
     AuthorizationCodeGrant grant =
         new AuthorizationCodeGrant(
             new AuthorizationCode(form.get("code")),
@@ -152,7 +165,8 @@ public final class SignInRequests {
         roles.assumeAll(person, new Roles.Terms(name, SESSION_LIFETIME, Optional.empty()));
     if (sessions.isEmpty()) {
       throw S3Error.ACCESS_DENIED.exception(
-          "No role trusts %s. Ask an administrator for 'ringo token trust'.".formatted(name));
+          "No role trusts %s. An administrator can compare 'ringo token list --json' with the ID token: it has the audience %s, and the claims %s."
+              .formatted(name, client.id(), new TreeSet<>(person.claims().getClaims().keySet())));
     }
     return Replies.object(
         "name",

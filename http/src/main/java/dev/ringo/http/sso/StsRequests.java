@@ -101,7 +101,8 @@ public record StsRequests(AccessKeys keys, Roles roles, Providers providers) {
     Map<String, String> form = new HashMap<>(head.parameters());
     form.keySet().removeIf(name -> name.startsWith("X-Amz-"));
     form.putAll(RequestHead.parseQuery(new String(body, UTF_8)));
-    form.values().removeIf(String::isEmpty);
+    // An empty policy must not mean all rights.
+    form.entrySet().removeIf(it -> it.getValue().isEmpty() && !it.getKey().equals("Policy"));
     return form;
   }
 
@@ -132,14 +133,15 @@ public record StsRequests(AccessKeys keys, Roles roles, Providers providers) {
         .thenCompose(
             identity -> {
               AccessRecord.of(request).ifPresent(it -> it.subject = identity.subject());
-              return roles.assume(role, identity, termsIn(form));
-            })
-        .thenApply(
-            session ->
-                write(session, request, xml)
-                    .add("SubjectFromWebIdentityToken", session.claims().subject())
-                    .add("Provider", session.claims().trust().issuer())
-                    .add("Audience", session.claims().trust().audience()));
+              return roles
+                  .assume(role, identity, termsIn(form))
+                  .thenApply(
+                      session ->
+                          write(session, request, xml)
+                              .add("SubjectFromWebIdentityToken", identity.subject())
+                              .add("Provider", identity.claims().getIssuer())
+                              .add("Audience", identity.claims().getAudience().get(0)));
+            });
   }
 
   private static Optional<String> roleIn(Map<String, String> form) {

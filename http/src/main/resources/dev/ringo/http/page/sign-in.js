@@ -31,11 +31,10 @@ async function finish() {
   return api.finishSignIn(form);
 }
 
-function Provider({ onDone }) {
-  const { value: offer } = useRequest(api.signInOffer);
+function Provider({ offer, onDone }) {
   const { value: person, error } = useRequest(finish);
   const assume = async ({ role, token }) => {
-    await api.signIn(token, `${person.name} as ${role}`);
+    await api.signIn(token, `${person.name} (role ${role})`);
     onDone();
   };
   const [failure, setFailure] = useState();
@@ -54,6 +53,8 @@ function Provider({ onDone }) {
 }
 
 export function SignIn({ reason, onDone }) {
+  const { value: offer } = useRequest(api.signInOffer);
+  const isFirstVisit = reason.startsWith('A token is required');
   const action = async ({ token }) => {
     await api.signIn(token.value.trim());
     onDone();
@@ -62,8 +63,8 @@ export function SignIn({ reason, onDone }) {
     <main>
       <section aria-labelledby="sign-in">
         <h1 id="sign-in">Sign in</h1>
-        <${Provider} onDone=${onDone} />
-        <p>${reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
+        <${Provider} ...${{ offer, onDone }} />
+        <p>${offer?.console && isFirstVisit ? 'You can also use a token.' : reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
         <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
           <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
         <//>

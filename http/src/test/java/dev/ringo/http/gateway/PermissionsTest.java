@@ -3,6 +3,7 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.http.exchange.Route;
+import dev.ringo.http.s3.signing.SdkSigner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -51,7 +53,8 @@ final class PermissionsTest {
     Path file = Files.writeString(directory.resolve("token"), ADMINISTRATOR + "\n");
     node =
         RealNode.with(
-            "ringo.http { tokens = on, admin-token-file = \"%s\" }".formatted(file.toString()));
+            "ringo.http { s3.port = 0, tokens = on, admin-token-file = \"%s\" }"
+                .formatted(file.toString()));
     node.eventually(
         () -> assertThat(send("GET", "/mon/tokens", ADMINISTRATOR).status()).isEqualTo(200));
     node.eventually(() -> assertThat(create("revoked", "admin=*")).contains("revoked."));
@@ -164,6 +167,36 @@ final class PermissionsTest {
   }
 
   @Test
+  void aSessionHasThePermissionsOfItsRoleButChangesNoToken() {
+    for (String right : ENOUGH.keySet()) {
+      for (String names : List.of("mine", "other", "all")) {
+        String session = sessionOf(right + "=" + (names.equals("all") ? "*" : names));
+        for (Request request : requests) {
+          boolean changesToken = request.target().startsWith("/mon/tokens/");
+          assertThat(
+                  send(request.method(), request.target(), session)
+                      .text()
+                      .contains("\"forbidden\""))
+              .as("%s is refused, %s %s", request, right, names)
+              .isEqualTo(changesToken || !isEnough(right + " " + names, request.right()));
+        }
+      }
+    }
+  }
+
+  private static String sessionOf(String rights) {
+    String role = "role-" + UUID.randomUUID();
+    String created = send("POST", "/mon/tokens/" + role + "?" + rights, ADMINISTRATOR).text();
+    SdkSigner key = new SdkSigner(role, created.replaceAll(".*secret_access_key\":\"|\".*", ""));
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(key.signForSts("Action=AssumeRole").bytes());
+      return wire.read()
+          .text()
+          .replaceAll("(?s).*<SecretAccessKey>(.*?)<.*<SessionToken>(.*?)<.*", "session:$1:$2");
+    }
+  }
+
+  @Test
   void aReaderReadsEveryResourceOfAMirrorAndOnlyAnAdministratorWrites() {
     for (String resource :
         List.of("settings", "erasures", "entries", "hashes", "end", "position")) {
@@ -189,7 +222,7 @@ final class PermissionsTest {
               .filter(one -> one.method().equals(request.method()))
               .filter(one -> one.target().split("\\?", 2)[0].equals(path))
               .toList();
-      for (String parameter : List.of("batch", "create", "keys", "size", "id=0x1")) {
+      for (String parameter : List.of("batch", "create", "keys", "size", "id=0x1", "trust&none")) {
         String target = request.target() + (request.target().equals(path) ? "?" : "&") + parameter;
         SECRETS.forEach(
             (token, secret) -> {

@@ -114,6 +114,10 @@ final class TemporaryCredentialsTest {
   private static void role(
       String name, String rights, FakeIssuer trusted, String claim, String value) {
     key(name, rights);
+    trust(name, trusted, claim, value);
+  }
+
+  private static void trust(String name, FakeIssuer trusted, String claim, String value) {
     admin(
         "POST",
         "/mon/tokens/%s?trust&issuer=%s&audience=ringo&claim=%s&value=%s"
@@ -190,6 +194,9 @@ final class TemporaryCredentialsTest {
     assertError(
         "SignatureDoesNotMatch",
         s3(new SdkSigner(own.keyId(), other.secret(), own.sessionToken()), "GET", "/"));
+    assertError(
+        "InvalidToken",
+        s3(new SdkSigner(own.keyId(), own.secret(), Optional.of(token + "!")), "GET", "/"));
     // A presigned URL reveals the session token.
     for (String bearer :
         List.of(token, "session::" + token, "session:" + other.secret() + ":" + token)) {
@@ -206,9 +213,14 @@ final class TemporaryCredentialsTest {
     assertThat(api(bearer, "GET", "/mon/tokens", "").status()).isEqualTo(200);
     for (String request :
         List.of(
-            "POST new?admin=*", "POST team?update&admin=*", "POST team?trust&none", "PUT new")) {
+            "POST new?admin=*",
+            "POST team?update&admin=*",
+            "POST team?trust&none",
+            "PUT new",
+            "DELETE team",
+            "GET ?backup")) {
       String[] words = request.split(" ", 2);
-      assertThat(api(bearer, words[0], "/mon/tokens/" + words[1], "").status())
+      assertThat(api(bearer, words[0], ("/mon/tokens/" + words[1]).replace("/?", "?"), "").status())
           .as(request)
           .isEqualTo(403);
     }
@@ -236,6 +248,7 @@ final class TemporaryCredentialsTest {
     "Action=AssumeRole&RoleSessionName=a%0Ab, ValidationError",
     "Action=AssumeRole&PolicyArns.member.1.arn=x, ValidationError",
     "Action=AssumeRole&RoleArn=arn:aws:iam::1:role/team, AccessDenied",
+    "Action=AssumeRole&Policy=, MalformedPolicyDocument",
     "Action=AssumeRole&Policy=%7B, MalformedPolicyDocument",
   })
   void aRequestThatCannotBeMetIsRefused(String form, String code) {
@@ -264,7 +277,6 @@ final class TemporaryCredentialsTest {
     "DeleteObject, ours/*, DELETE /ours/none?versionId=null, 403",
     "ListBucket, ours, GET /ours, 200",
     "ListBucket, ours, GET /ours/a/1, 403",
-    "ListBucket, ours/*, GET /ours, 403",
     "*, ours/*, GET /ours/a/1?tagging, 200",
     "*, ours/*, GET /ours?versioning, 403",
     "*, ours, GET /ours?versioning, 200",
@@ -303,6 +315,7 @@ final class TemporaryCredentialsTest {
         .isEqualTo(200);
     assertError("AccessDenied", s3(session, "PUT", "/ours/x", "x-amz-copy-source: ours/b/1"));
     assertError("AccessDenied", s3(session, "PUT", "/ours/x", "x-amz-object-lock-legal-hold: ON"));
+    assertError("AccessDenied", s3(session, "PUT", "/ours/x", "x-amz-tagging: a=b"));
     String batch =
         "<Delete><Object><Key>x</Key></Object><Object><Key>b/1</Key></Object>"
             + "<Object><Key>x2</Key><VersionId>null</VersionId></Object></Delete>";
@@ -310,7 +323,7 @@ final class TemporaryCredentialsTest {
         .contains("<Deleted><Key>x</Key>", "<Error><Key>b/1</Key>", "<Error><Key>x2</Key>");
 
     String bearer = "session:" + session.secret() + ":" + session.sessionToken().orElseThrow();
-    for (String path : List.of("/mon/data/ours/b%2F1", "/mon/s3/ours/b/1", "/mon/tokens")) {
+    for (String path : List.of("/mon/data/ours/b%2F1", "/mon/s3/ours/b/1", "/metrics")) {
       assertThat(api(bearer, "GET", path, "").status()).as(path).isEqualTo(403);
     }
   }
@@ -323,6 +336,7 @@ final class TemporaryCredentialsTest {
         "Allow | Deny | Deny",
         "Action | NotAction | NotAction",
         "GetObject | Get* | s3:Get*",
+        "ours/* | ours | s3:GetObject needs a resource like",
         "ours/* | ours/one | 'one' must end with *",
         "ours/* | */a* | several buckets",
         "ours/* | ours/*.jpg | only wildcard",
@@ -333,6 +347,14 @@ final class TemporaryCredentialsTest {
   void anyOtherStatementIsRefusedByName(String valid, String other, String named) {
     assertThat(assume(ADMIN, allow("GetObject", "ours/*").replace(valid, other)).text())
         .contains("MalformedPolicyDocument", named);
+  }
+
+  @Test
+  void aShortPolicyCannotExpandToManyGrants() {
+    String many = "'*',".repeat(20) + "'*'";
+    String statement =
+        "{'Effect':'Allow','Action':'s3:ListBucket','Resource':[%s],'Condition':{'StringLike':{'s3:prefix':[%s]}}}";
+    assertThat(assume(ADMIN, statement.formatted(many, many)).text()).contains("256 combinations");
   }
 
   @Test
@@ -362,6 +384,11 @@ final class TemporaryCredentialsTest {
     admin("POST", "/mon/tokens/pods?trust&none");
     assertError("InvalidAccessKeyId", s3(session, "GET", "/ours/a/1"));
     assertError("AccessDenied", assumeWith(jwt, "pods"));
+    trust("pods", issuer, "/kubernetes.io/namespace", "shop-*");
+    assertError("InvalidAccessKeyId", s3(session, "GET", "/ours/a/1"));
+    SdkSigner later = sessionIn(assumeWith(jwt, "pods"));
+    trust("pods", issuer, "/kubernetes.io/namespace", "shop-*");
+    assertThat(s3(later, "GET", "/ours/a/1").status()).isEqualTo(200);
 
     admin("DELETE", "/mon/tokens/pods");
     api(
@@ -414,11 +441,12 @@ final class TemporaryCredentialsTest {
     assertError(
         "AccessDenied", assumeWith(issuer.sign(issuer.claims().claim("groups", "team-b")), "team"));
     assertError("AccessDenied", assumeWith(rotating.sign(rotating.claims()), "team"));
+    assertThat(broken.keyFetches).as("fetches of the URL in a JWT").hasValue(0);
     assertError("IDPCommunicationError", assumeWith(broken.sign(broken.claims()), "team"));
   }
 
   @Test
-  void rotatedKeysAreFetchedButUnknownIdsCauseNoFloodAndAnOutageNoFailure() {
+  void rotatedKeysAreFetchedAndCachedButUnknownIdsCauseNoFlood() {
     role("rotated", "read=ours", rotating, "sub", "ada");
     String old = rotating.sign(rotating.claims());
     assertThat(assumeWith(old, "rotated").status()).isEqualTo(200);
@@ -491,7 +519,7 @@ final class TemporaryCredentialsTest {
     String token = field("token", finished);
     assertThat(api(token, "GET", "/mon/data", "").text()).contains("ours").doesNotContain("theirs");
 
-    // A link must not outlast the session.
+    // A link has the session's key, which expires, and not the role's.
     URI link =
         URI.create(
             field("url", api(token, "GET", "/mon/s3/ours/a/1?share=7d&endpoint=http://test", "")));

@@ -51,6 +51,8 @@ public final class S3Clients {
 
   /** Returns the SDK's default credentials chain. Fails if it yields no credentials. */
   public static AwsCredentialsProvider defaultCredentials() {
+    // Without a region, the SDK ignores AWS_ENDPOINT_URL for STS, and sends a web identity to AWS.
+    System.setProperty("aws.region", region().id());
     AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
     try {
       chain.resolveCredentials();

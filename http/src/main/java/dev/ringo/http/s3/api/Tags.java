@@ -1,6 +1,7 @@
 package dev.ringo.http.s3.api;
 
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.XmlElement;
@@ -34,6 +35,9 @@ final class Tags {
             fields.length == 1 ? "" : Arguments.decode(HEADER, fields[1]),
             MAX_PER_OBJECT);
       }
+    }
+    if (!tags.isEmpty()) {
+      request.asOperation("PutObjectTagging", false).require(Permission.APPEND);
     }
     return tags;
   }
