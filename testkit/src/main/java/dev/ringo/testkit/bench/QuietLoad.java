@@ -123,7 +123,7 @@ final class QuietLoad {
     for (Size size : sizes) {
       print(
           phase + ": get of " + size.name() + ", p50 / p99 in ms",
-          latency(all, it -> !it.isPut() && it.size() == size, 99));
+          latency(all, it -> !it.isPut() && it.size().equals(size), 99));
     }
     print(phase + ": put, p50 / p99 in ms", latency(all, Request::isPut, 99));
     print(
@@ -179,7 +179,7 @@ final class QuietLoad {
   private void trace(String phase, List<Request> all, long start, ServerActivity activity) {
     List<Request> gets =
         all.stream()
-            .filter(it -> !it.isPut() && it.size() == sizes.get(0))
+            .filter(it -> !it.isPut() && it.size().equals(sizes.get(0)))
             .sorted(Comparator.comparingDouble(Request::millis).reversed())
             .toList();
     List<Request> slowest = gets.subList(0, gets.size() / 100 + 1);

@@ -237,6 +237,7 @@ public final class DomainCommands {
     private boolean raw;
 
     @Option(names = "--latest", description = "The newest value, which is the default.")
+    @SuppressWarnings("UnusedVariable") // It only excludes the other options.
     private boolean latest;
 
     @Option(
