@@ -307,7 +307,7 @@ final class LocalReadsTest {
 
     stall("ringo.store.dispatcher");
 
-    assertThat(get("k0", Mode.values()[0], GET)).isEqualTo(expected.get(0));
+    assertThat(get("k0", Mode.ALL, GET)).isEqualTo(expected.get(0));
   }
 
   private HttpResponse<byte[]> s3(String method, String suffix, byte[] body, String... headers) {
@@ -452,7 +452,7 @@ final class LocalReadsTest {
       }
       for (int i = 0; i < 20; i++) {
         try (Socket aborted = startDownload(key)) {
-          aborted.getInputStream().skipNBytes(random.nextInt(1 << i + 3));
+          aborted.getInputStream().skipNBytes(random.nextInt(1 << (i + 3)));
           aborted.setSoLinger(i % 2 == 0, 0);
         }
       }
