@@ -38,7 +38,8 @@ final class RemotingShutdownTimeoutTest {
   @Test
   void anActorSystemStopsAlthoughAStreamOfItsRemotingStaysOpen() throws Exception {
     ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), "ringo", ConfigFactory.parseString(CONFIG));
+        ActorSystem.create(
+            Behaviors.empty(), "ringo", ConfigFactory.load(ConfigFactory.parseString(CONFIG)));
     RingoClient.get(system);
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
     ArteryTransport remoting =
