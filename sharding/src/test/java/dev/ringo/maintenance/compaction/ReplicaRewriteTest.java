@@ -246,6 +246,7 @@ final class ReplicaRewriteTest {
         () -> {
           // As the repairer does after each failed read.
           Services.of(system).local().health().unreadable(replica.info().id(), "bad sector");
+          Services.of(system).local().changed(replica.info().id());
           assertThat(closed(system, bucket).dataFileId()).isNotEqualTo(file);
         });
     eventually(

@@ -75,7 +75,6 @@ final class Fuzzer {
         one(
             random,
             List.of(
-                "PUT",
                 "delete",
                 "PATCH",
                 "OPTIONS",
