@@ -346,12 +346,19 @@ final class DataFile {
     }
   }
 
+  /** Returns the end of the file, if an event is its last. No other event may be in flight. */
+  synchronized Optional<RecoveryPoint> endAfter(long sequenceNumber) {
+    return exists() && highest == sequenceNumber
+        ? Optional.of(new RecoveryPoint(id, end, highest, deletedTo))
+        : Optional.empty();
+  }
+
   /** Saves a recovery point so that the next startup need not scan the whole file. */
-  void saveRecoveryPoint(long sequenceNumber) {
+  void saveRecoveryPoint(RecoveryPoint point) {
     try {
-      if (exists() && highest == sequenceNumber) {
-        snapshotEnd = Optional.of(new RecoveryPoint(id, end, highest, deletedTo));
-        snapshotEnd.get().write(directory);
+      if (exists() && point.id() == id) {
+        snapshotEnd = Optional.of(point);
+        point.write(directory);
       }
     } catch (IOException e) {
       // This affects only the next startup time.

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
 import scala.jdk.javaapi.OptionConverters;
 import scala.runtime.BoxedUnit;
 
@@ -45,6 +47,9 @@ public final class FileSnapshots extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSnapshots.class);
   static final String PREFIX = "snapshot-";
   private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d+)-(\\d+)");
+
+  /** The files that are being written. */
+  private static final Set<Path> IN_FLIGHT = ConcurrentHashMap.newKeySet();
 
   record Stored(Path file, long sequenceNumber, long timestamp) {
 
@@ -67,9 +72,6 @@ public final class FileSnapshots extends SnapshotStore {
   private final JournalFiles files = JournalFiles.get(context().system());
   private final EventConverter serialization = new EventConverter(context().system());
   private final FileExecutor tasks = FileExecutor.of(context().system());
-
-  /** The files that are being written. */
-  private final Set<Path> inFlight = ConcurrentHashMap.newKeySet();
 
   /** The last snapshot that could not be saved. */
   private Optional<SnapshotMetadata> failed = Optional.empty();
@@ -129,7 +131,7 @@ public final class FileSnapshots extends SnapshotStore {
     try (DirectoryStream<Path> found =
         Files.newDirectoryStream(directory, PREFIX + "*" + Disk.TEMP_SUFFIX)) {
       for (Path file : found) {
-        if (!inFlight.contains(file)) {
+        if (!IN_FLIGHT.contains(file)) {
           Files.deleteIfExists(file);
         }
       }
@@ -214,14 +216,34 @@ public final class FileSnapshots extends SnapshotStore {
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    return tasks.run(
-        () -> {
-          save(metadata, snapshot);
-          return null;
-        });
+    return FutureConverters.asScala(save(context().system(), metadata, () -> snapshot));
   }
 
-  private void save(SnapshotMetadata metadata, Object snapshot) throws IOException {
+  /**
+   * Saves a snapshot in the background. Akka stashes an actor's commands during its own snapshots,
+   * whereas the caller may go on persisting events once this has returned.
+   *
+   * @param metadata has the sequence number of the actor's last event, with none in flight
+   * @param snapshot called on another thread
+   */
+  public static CompletionStage<Void> save(
+      ClassicActorSystemProvider system, SnapshotMetadata metadata, Supplier<?> snapshot) {
+    JournalFiles files = JournalFiles.get(system);
+    EventConverter serialization = new EventConverter(system.classicSystem());
+    DataFile events = files.of(metadata.persistenceId());
+    Optional<RecoveryPoint> end = events.endAfter(metadata.sequenceNr());
+    return FileExecutor.of(system.classicSystem())
+        .start(
+            () -> {
+              write(files, serialization, metadata, snapshot.get());
+              end.ifPresent(it -> files.committer().runLater(() -> events.saveRecoveryPoint(it)));
+              return null;
+            });
+  }
+
+  private static void write(
+      JournalFiles files, EventConverter serialization, SnapshotMetadata metadata, Object snapshot)
+      throws IOException {
     Path directory = files.directoryOf(metadata.persistenceId());
     if (!Files.isDirectory(directory)) {
       Disk.ensureDirectory(directory);
@@ -235,15 +257,12 @@ public final class FileSnapshots extends SnapshotStore {
     }
     Path file = directory.resolve(PREFIX + metadata.sequenceNr() + "-" + metadata.timestamp());
     Path tempFile = file.resolveSibling(file.getFileName() + Disk.TEMP_SUFFIX);
-    inFlight.add(tempFile);
+    IN_FLIGHT.add(tempFile);
     try {
       Optional<Object> extraMetadata = OptionConverters.toJava(metadata.metadata());
       SnapshotFile.write(file, serialization, new SnapshotFile.Contents(extraMetadata, snapshot));
     } finally {
-      inFlight.remove(tempFile);
-    }
-    if (events.exists()) {
-      files.committer().runLater(() -> events.saveRecoveryPoint(metadata.sequenceNr()));
+      IN_FLIGHT.remove(tempFile);
     }
   }
 

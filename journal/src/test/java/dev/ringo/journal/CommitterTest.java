@@ -98,7 +98,7 @@ final class CommitterTest {
           .committer()
           .write(file, LongStream.rangeClosed(1, 40).mapToObj(CommitterTest::event).toList())
           .join();
-      files.committer().run(() -> file.saveRecoveryPoint(40)).join();
+      files.committer().run(() -> file.saveRecoveryPoint(file.endAfter(40).orElseThrow())).join();
       files.committer().write(file, List.of(event(41))).join();
       reads.enable("jdk.FileRead").withoutThreshold();
       reads.start();

@@ -62,6 +62,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           Passivate,
           RewriteSnapshot,
           Shrunk,
+          SnapshotSaved,
           Close,
           IndexBuilt,
           IndexDamaged,
@@ -190,6 +191,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   public enum Shrunk implements Command {
     INSTANCE
   }
+
+  /** The snapshot of a table's partition with the events up to a sequence number is durable. */
+  public record SnapshotSaved(long sequenceNumber) implements Command {}
 
   /** A replica has read its events; {@code exists} if there are any. If not, it stops. */
   public record Recovered(ChunkId chunk, boolean exists) {}

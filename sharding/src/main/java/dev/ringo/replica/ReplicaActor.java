@@ -168,6 +168,7 @@ public abstract class ReplicaActor<S extends StoredReplicaState>
             (S after) -> {
               after.onPersisted();
               callback.accept(after);
+              afterPersist(after);
             });
   }
 
@@ -258,6 +259,9 @@ public abstract class ReplicaActor<S extends StoredReplicaState>
   }
 
   void beforePersist() {}
+
+  /** Called after each event, and its reply. */
+  protected void afterPersist(S state) {}
 
   protected void onAppended(S state) {}
 

@@ -30,9 +30,6 @@ public final class TableLog implements LocalLog {
   /** Number of cached catch-up orders, for replicas that catch up concurrently. */
   private static final int MAX_ORDERS = 4;
 
-  /** Number of slots over which the compactions of a partition's replicas are staggered. */
-  private static final int STAGGER_SLOTS = 4;
-
   private LiveMap map = LiveMap.EMPTY;
   private LogTail tail = LogTail.EMPTY;
   private EntryIds ids;
@@ -181,17 +178,17 @@ public final class TableLog implements LocalLog {
   }
 
   /**
-   * Whether the log should be compacted now. A replica with a higher {@code slot} waits for longer.
+   * Whether the log should be compacted now.
    *
    * @param max size in bytes of the batches that are kept in any case, however small the map is
    */
-  public boolean shouldCompact(long max, long committed, int slot) {
-    return tail.bytes() > threshold(max, slot) && tail.endOfBatchBefore(committed) > compactedTo;
+  public boolean shouldCompact(long max, long committed) {
+    return tail.bytes() > threshold(max) && tail.endOfBatchBefore(committed) > compactedTo;
   }
 
   /** Whether a compaction is worth it because short entries have replaced long ones. */
-  public boolean hasShrunk(long max, long committed, int slot) {
-    long shrinkThreshold = compactedBytes - threshold(max, slot);
+  public boolean hasShrunk(long max, long committed) {
+    long shrinkThreshold = compactedBytes - threshold(max);
     if (map.bytes() >= shrinkThreshold) {
       return false;
     }
@@ -199,8 +196,8 @@ public final class TableLog implements LocalLog {
     return upTo > compactedTo && mapUpTo(upTo).bytes() < shrinkThreshold;
   }
 
-  private long threshold(long max, int slot) {
-    return Math.max(max, map.weight() / 2) / STAGGER_SLOTS * (STAGGER_SLOTS + slot % STAGGER_SLOTS);
+  private long threshold(long max) {
+    return Math.max(max, map.weight() / 2);
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import java.nio.ByteBuffer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class TableLogTest {
@@ -17,24 +16,6 @@ final class TableLogTest {
   private static Batch put(long index) {
     byte[] frame = Frame.encode(EntryId.at(1_000), 0, new byte[] {1}, new byte[] {(byte) index});
     return new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame);
-  }
-
-  /** A replica accepts no appends while it is compacted. */
-  @Test
-  void theReplicasOfAPartitionAreCompactedOneAfterTheOther() {
-    assertThat(IntStream.range(0, 4).map(TableLogTest::entriesUntilCompacted).toArray())
-        .isSorted()
-        .doesNotHaveDuplicates();
-  }
-
-  private static int entriesUntilCompacted(int turn) {
-    TableLog log = new TableLog(10);
-    int entries = 0;
-    while (!log.shouldCompact(1_000, entries, turn)) {
-      entries++;
-      log = log.plus(put(entries), entries - 1);
-    }
-    return entries;
   }
 
   /** The tombstones since the last compaction stay, and must not delay the next one. */
@@ -61,7 +42,7 @@ final class TableLogTest {
       byte[] frame =
           Frame.encode(EntryId.at(1_000), Frame.SKIP | Frame.TOMBSTONE, key, new byte[0]);
       log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
-      if (log.shouldCompact(10_000, index, 3)) {
+      if (log.shouldCompact(10_000, index)) {
         log = log.compacted(index, areHeldByAll ? index : 0);
         compactions++;
       }

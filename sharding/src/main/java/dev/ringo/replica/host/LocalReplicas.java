@@ -21,6 +21,7 @@ import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replica.table.TableSettings;
+import dev.ringo.replica.table.TableSnapshots;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.EpochRuns;
@@ -65,6 +66,7 @@ final class LocalReplicas {
   private final ActorRef<Replica.Recovered> onRecovered;
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
+  private final TableSnapshots snapshots;
   private final StoreHealth health;
   private final DropCheck dropCheck;
   private final ReplicaInventory inventory = new ReplicaInventory();
@@ -101,6 +103,7 @@ final class LocalReplicas {
     dropCheck = DropCheck.start(node);
     health = node.health();
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
+    snapshots = new TableSnapshots(context.getSystem(), node.store());
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
     idle = new IdleReplicas(context, node.published(), node.limit(), PassivationPolicy.from(store));
     onPassivating = Task.onMessage(context, Replica.Passivating.class, this::handlePassivating);
@@ -325,13 +328,14 @@ final class LocalReplicas {
         isDamaged -> host.tell(new Task(() -> handleUnreadable(chunk, isDamaged)));
     Behavior<Replica.Command> behavior =
         isTable(chunk)
-            ? TableReplica.create(node, chunk, settings, onUnreadable)
+            ? TableReplica.create(node, chunk, settings, snapshots, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
     Props props = node.store().onDisk() || isTable(chunk) ? dispatcherOf(chunk) : Props.empty();
     node.active().add(chunk);
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
-    context.watchWith(replica, new Task(() -> host.tell(new Task(() -> onTerminated(chunk)))));
+    Runnable reportTermination = () -> host.tell(new Task(() -> onTerminated(chunk)));
+    context.watchWith(replica, new Task(() -> snapshots.afterSave(chunk, reportTermination)));
     inventory.row(chunk).actor = replica;
     if (passivated.isPresent() && !isTable(chunk)) {
       idle.onStarted(chunk);

@@ -137,7 +137,7 @@ public final class NodeMemory extends Setup implements Extension {
   }
 
   /** Returns the newest snapshot of each table's replica, by persistence id. */
-  Map<String, SelectedSnapshot> snapshots() {
+  public Map<String, SelectedSnapshot> snapshots() {
     return snapshots;
   }
 }

@@ -1,17 +1,13 @@
 package dev.ringo.replica.table;
 
-import akka.actor.typed.ActorSystem;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
-import akka.persistence.typed.SnapshotCompleted;
-import akka.persistence.typed.SnapshotFailed;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.SignalHandler;
-import dev.ringo.journal.FileJournal;
-import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.Replica.Command;
@@ -28,32 +24,31 @@ import java.util.function.Consumer;
 
 /**
  * The actor of a replica of a table's partition, whose log is compacted. When its last batches are
- * large compared with its map, it takes a snapshot and deletes its events.
+ * large compared with its map, it takes a snapshot and deletes its events. Appends go on while the
+ * snapshot is written.
  *
  * <pre>
- *   event persisted ──worth it──> compacted, snapshot ──kept──> events up to there deleted
+ *   event persisted ──worth it──> compacted, snapshot ──saved──> events up to there deleted
  * </pre>
  */
 public final class TableReplica extends ReplicaActor<TableState> {
 
   private final TableSettings settings;
+  private final TableSnapshots snapshots;
 
   /** Whether the next event needs a snapshot after it. */
   private boolean rewritesSnapshot;
-
-  /**
-   * Staggers the snapshots of a partition's replicas, which accept no appends while writing one.
-   */
-  private int slot;
 
   private TableReplica(
       ActorContext<Command> context,
       NodeResources node,
       ChunkId chunk,
       TableSettings settings,
+      TableSnapshots snapshots,
       Consumer<Boolean> onUnreadable) {
     super(persistenceIdOf(chunk), context, node, chunk, onUnreadable);
     this.settings = settings;
+    this.snapshots = snapshots;
   }
 
   /**
@@ -62,9 +57,13 @@ public final class TableReplica extends ReplicaActor<TableState> {
    * @param onUnreadable called when the events cannot be read; receives whether they are damaged
    */
   public static Behavior<Command> create(
-      NodeResources node, ChunkId chunk, TableSettings settings, Consumer<Boolean> onUnreadable) {
+      NodeResources node,
+      ChunkId chunk,
+      TableSettings settings,
+      TableSnapshots snapshots,
+      Consumer<Boolean> onUnreadable) {
     return Behaviors.setup(
-        context -> new TableReplica(context, node, chunk, settings, onUnreadable));
+        context -> new TableReplica(context, node, chunk, settings, snapshots, onUnreadable));
   }
 
   public static PersistenceId persistenceIdOf(ChunkId chunk) {
@@ -79,13 +78,6 @@ public final class TableReplica extends ReplicaActor<TableState> {
   @Override
   public String snapshotPluginId() {
     return node.store().tableSnapshots();
-  }
-
-  @Override
-  public boolean shouldSnapshot(TableState state, PersistedEvent event, long sequenceNr) {
-    boolean isNeeded = rewritesSnapshot;
-    rewritesSnapshot = false;
-    return isNeeded || state.shouldSnapshot(slot);
   }
 
   @Override
@@ -104,8 +96,31 @@ public final class TableReplica extends ReplicaActor<TableState> {
         .onCommand(Replica.RewriteSnapshot.class, (state, damaged) -> rewriteSnapshot(state))
         .onCommand(
             Replica.Shrunk.class,
-            (state, shrunk) -> state.hasShrunk(slot) ? rewriteSnapshot(state) : Effect().none())
+            (state, shrunk) -> hasShrunk(state) ? rewriteSnapshot(state) : Effect().none())
+        .onCommand(Replica.SnapshotSaved.class, this::onSnapshotSaved)
         .build();
+  }
+
+  @Override
+  protected void afterPersist(TableState state) {
+    if (!snapshots.isSaving(chunk) && (rewritesSnapshot || state.shouldSnapshot())) {
+      rewritesSnapshot = false;
+      long sequenceNumber = lastSequenceNumber(context);
+      ActorRef<Command> self = context.getSelf();
+      snapshots.save(
+          chunk,
+          sequenceNumber,
+          state.compact(),
+          () -> self.tell(new Replica.SnapshotSaved(sequenceNumber)));
+      publish(state);
+    }
+  }
+
+  /** Only the actor deletes events, because it may restart from the previous snapshot until now. */
+  private Effect<PersistedEvent, TableState> onSnapshotSaved(
+      TableState state, Replica.SnapshotSaved saved) {
+    snapshots.deleteEvents(chunk, saved.sequenceNumber());
+    return rewritesSnapshot || hasShrunk(state) ? rewriteSnapshot(state) : Effect().none();
   }
 
   /**
@@ -114,12 +129,16 @@ public final class TableReplica extends ReplicaActor<TableState> {
    */
   @Override
   protected void onAppended(TableState state) {
-    if (state.hasShrunk(slot)) {
+    if (hasShrunk(state)) {
       context.getSelf().tell(Replica.Shrunk.INSTANCE);
     }
   }
 
-  /** Persists a no-op event, as Akka takes snapshots only after events. */
+  private boolean hasShrunk(TableState state) {
+    return !snapshots.isSaving(chunk) && state.hasShrunk();
+  }
+
+  /** Persists a no-op event, so that the next snapshot is newer than all others. */
   private Effect<PersistedEvent, TableState> rewriteSnapshot(TableState state) {
     rewritesSnapshot = state.log().exists();
     Optional<Event> nothing =
@@ -136,15 +155,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
 
   @Override
   public SignalHandler<TableState> signalHandler() {
-    return signals()
-        .onSignal(
-            SnapshotCompleted.class,
-            (state, done) -> {
-              updateSlot();
-              deleteEvents(done.getSnapshotMetadata().sequenceNr());
-            })
-        .onSignal(SnapshotFailed.class, (state, failed) -> onSnapshotFailed(failed.getFailure()))
-        .build();
+    return signals().build();
   }
 
   @Override
@@ -152,42 +163,9 @@ public final class TableReplica extends ReplicaActor<TableState> {
     // So a restart needs no owner for an idle partition.
     state.log().restoreCommitted(state.log().everCommitted());
     super.onRecovered(state);
-    updateSlot();
     // The previous process may have exited before it had deleted the events in the snapshot.
-    state.snapshotAt(lastSequenceNumber(context)).ifPresent(this::deleteEvents);
-  }
-
-  private void updateSlot() {
-    slot =
-        (int)
-            listedReplicas().stream()
-                .filter(it -> it.node().compareTo(node.store().node()) < 0)
-                .count();
-  }
-
-  /**
-   * Deletes events that a snapshot includes, and then older snapshots. So after a crash, the newest
-   * snapshot and the events after it are there.
-   */
-  private void deleteEvents(long sequenceNumber) {
-    ActorSystem<?> system = context.getSystem();
-    String id = persistenceIdOf(chunk).id();
-    if (node.store().onDisk()) {
-      FileJournal.deleteUpTo(system, id, sequenceNumber)
-          .thenCompose(done -> FileSnapshots.deleteBefore(system, id, sequenceNumber))
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  system.log().warn("{}: {}", id, failure.toString());
-                }
-              });
-    } else {
-      node.store().memory().orElseThrow().eventsOf(id).deleteUpTo(sequenceNumber);
-    }
-  }
-
-  /** Logs the failure. The events stay until a later snapshot succeeds. */
-  private void onSnapshotFailed(Throwable failure) {
-    context.getLog().warn("Could not save a snapshot of {}: {}", chunk, failure.toString());
+    state
+        .snapshotAt(lastSequenceNumber(context))
+        .ifPresent(sequenceNumber -> snapshots.deleteEvents(chunk, sequenceNumber));
   }
 }

@@ -10,11 +10,9 @@ import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.TableLog;
 import dev.ringo.storage.log.TableSnapshot;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
-/**
- * The state of a replica of a table's partition. Akka may take a snapshot before {@link
- * #onPersisted}.
- */
+/** The state of a replica of a table's partition. */
 public final class TableState extends StoredReplicaState {
 
   private final TableSettings settings;
@@ -83,23 +81,30 @@ public final class TableState extends StoredReplicaState {
   }
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
-  boolean shouldSnapshot(int slot) {
-    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), slot)
+  boolean shouldSnapshot() {
+    return entries.shouldCompact(settings.compactionThreshold(), log().committed())
         && settings.compactions().waitNanos(System.nanoTime()) == 0;
   }
 
   /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
-  boolean hasShrunk(int slot) {
-    return entries.hasShrunk(settings.compactionThreshold(), log().committed(), slot);
+  boolean hasShrunk() {
+    return entries.hasShrunk(settings.compactionThreshold(), log().committed());
+  }
+
+  /** Drops overwritten entries. Any thread may then get the snapshot of this moment. */
+  Supplier<TableSnapshot> compact() {
+    entries = entries.compacted(log().committed(), log().heldByAll());
+    count(entries.bytes());
+    settings.compactions().consume(entries.bytes(), System.nanoTime());
+    ReplicaLog.Snapshot log = log().snapshot();
+    TableLog compacted = entries;
+    return () -> new TableSnapshot(log, compacted.content());
   }
 
   @Override
   public TableSnapshot snapshot() {
     onPersisted();
-    entries = entries.compacted(log().committed(), log().heldByAll());
-    count(entries.bytes());
-    settings.compactions().consume(entries.bytes(), System.nanoTime());
-    return new TableSnapshot(log().snapshot(), entries.content());
+    return compact().get();
   }
 
   @Override

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorRefWithCell;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Adapter;
+import com.typesafe.config.Config;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
 import dev.ringo.replica.FakeMetadata;
+import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaHost.DropReplica;
 import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.Batch;
@@ -35,6 +40,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -71,8 +79,86 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     }
     tellCommitted(EPOCH, WRITTEN, WRITTEN);
     append(EPOCH, WRITTEN, entry("b", "last"));
-    Awaitility.await().atMost(LIMIT).until(() -> snapshots().size() == 1);
+    // Another snapshot may be due after the one in flight, and would follow the next event.
+    awaitJournalThreads();
+    host.tell(new ReplicaHost.ForReplica(PARTITION.id(), Replica.RewriteSnapshot.INSTANCE));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> published.get(PARTITION.id()).table().compactedTo() == WRITTEN);
+    awaitJournalThreads();
+    Awaitility.await().atMost(LIMIT).until(this::hasOneSnapshot);
     return snapshots().get(0);
+  }
+
+  private boolean hasOneSnapshot() throws IOException {
+    List<Path> files = snapshots();
+    return files.size() == 1 && !files.get(0).toString().endsWith(Disk.TEMP_SUFFIX);
+  }
+
+  private void awaitJournalThreads() {
+    blockJournalThreads().complete(null);
+  }
+
+  /** Occupies all threads that write snapshots, until the result is completed. */
+  private CompletableFuture<Void> blockJournalThreads() {
+    String name = "ringo.journal.dispatcher";
+    Config config = testKit.system().settings().config().getConfig(name);
+    int threads = config.getInt("thread-pool-executor.fixed-pool-size");
+    Executor executor = testKit.system().dispatchers().lookup(DispatcherSelector.fromConfig(name));
+    AtomicInteger blocked = new AtomicInteger();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    for (int i = 0; i < threads; i++) {
+      executor.execute(
+          () -> {
+            blocked.incrementAndGet();
+            release.join();
+          });
+    }
+    Awaitility.await().atMost(LIMIT).until(() -> blocked.get() == threads);
+    return release;
+  }
+
+  private void overwrite(int from, int to) {
+    for (int i = from; i < to; i++) {
+      append(EPOCH, i, entry("a", "value " + i + "-".repeat(100)));
+      tellCommitted(EPOCH, i + 1, i + 1);
+    }
+  }
+
+  @Test
+  void appendsGoOnWhileASnapshotIsWritten() throws IOException {
+    overwrite(0, 1);
+    CompletableFuture<Void> release = blockJournalThreads();
+    try {
+      overwrite(1, WRITTEN);
+      assertThat(published.get(PARTITION.id()).table().compactedTo()).isBetween(1L, WRITTEN / 2L);
+      assertThat(snapshots()).isEmpty();
+    } finally {
+      release.complete(null);
+    }
+    Awaitility.await().atMost(LIMIT).until(this::hasOneSnapshot);
+    restart();
+    find();
+    assertThat(valueIn("a")).startsWith("value " + (WRITTEN - 1));
+  }
+
+  @Test
+  void aSnapshotInFlightDoesNotOutliveItsDroppedReplica() throws IOException {
+    overwrite(0, 1);
+    CompletableFuture<Void> release = blockJournalThreads();
+    try {
+      overwrite(1, WRITTEN);
+      host.tell(new DropReplica(REPLICA, PARTITION.id(), EPOCH));
+    } finally {
+      release.complete(null);
+    }
+    Awaitility.await().atMost(LIMIT).until(() -> published.get(PARTITION.id()) == null);
+    ReplicaId next = new ReplicaId(NODE, 1, 2);
+    claim(next, EPOCH.next(1));
+    awaitJournalThreads();
+    assertThat(snapshots()).isEmpty();
+    restart();
+    assertThat(((Granted) claim(next, EPOCH.next(1)).reply()).log().last()).isZero();
   }
 
   private String valueIn(String key) {
@@ -205,13 +291,13 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
       state.apply(new PersistedEvent(new Appended(i - 1, List.of(batch))));
       state.log().restoreCommitted(i);
       if (i == 1) {
-        assertThat(state.shouldSnapshot(0)).isTrue();
+        assertThat(state.shouldSnapshot()).isTrue();
         state.snapshot();
       }
     }
-    assertThat(state.shouldSnapshot(0)).isFalse();
+    assertThat(state.shouldSnapshot()).isFalse();
     limit.consume(-1_000_000, System.nanoTime());
-    assertThat(state.shouldSnapshot(0)).isTrue();
+    assertThat(state.shouldSnapshot()).isTrue();
   }
 
   /** The deletion is too short to fill the tail, and no write follows it. */
@@ -220,6 +306,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "-".repeat(100_000)));
     tellCommitted(EPOCH, 1, 1);
     append(EPOCH, 1, entry("b", "stays"));
+    Awaitility.await().atMost(LIMIT).until(this::hasOneSnapshot);
     restart();
     int flags = Frame.SKIP | Frame.TOMBSTONE;
     append(EPOCH, 2, Frame.encode(EntryId.at(1_000), flags, new byte[] {'a'}, new byte[0]));
