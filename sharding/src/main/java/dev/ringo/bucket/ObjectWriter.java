@@ -149,10 +149,7 @@ record ObjectWriter(
           ObjectException.Reason.DENIED,
           "the caller may add versions, but not remove or replace them");
     } else if (removal == Decision.UNAVAILABLE) {
-      throw new ReadException(
-          new Failure(
-              Failure.Reason.UNAVAILABLE,
-              "cannot tell whether the domain's lock has ended: check the nodes and their clocks"));
+      throw new ReadException(Failure.LOCK_END_UNKNOWN);
     } else if (removal != Decision.DONE) {
       throw new ObjectException(
           ObjectException.Reason.DENIED,

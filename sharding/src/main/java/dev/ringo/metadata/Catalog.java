@@ -187,6 +187,11 @@ public final class Catalog extends CatalogView {
     publisher.add(new AddChunk(chunk));
   }
 
+  /** Returns the time that a majority of the clocks have reached, if it is known. */
+  public Optional<Instant> timeReached() {
+    return clock.reached();
+  }
+
   /**
    * Returns the time that a majority of the clocks have reached. Waits for it only if the domain
    * has a lock.

@@ -50,6 +50,11 @@ public record Failure(Reason reason, String message) {
   public static final Failure REMOVAL_PAUSED =
       new Failure(Reason.UNAVAILABLE, "removal is paused: " + MetadataLog.UNCONFIRMED_RECOVERY);
 
+  public static final Failure LOCK_END_UNKNOWN =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "cannot tell whether the domain's lock has ended: check the nodes and their clocks");
+
   /** The failure of a write that does not come from the domain's mirror. */
   public static final Failure STANDBY =
       new Failure(

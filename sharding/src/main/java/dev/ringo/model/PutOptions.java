@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  * @param isKeyUnused see {@link #withUnusedKey}
  * @param isIfAbsent see {@link #ifAbsent}
+ * @param isAppendOnly see {@link #appendOnly}
  */
 public record PutOptions(
     Ack ack,
@@ -27,6 +28,7 @@ public record PutOptions(
     Optional<PutSequence> sequence,
     boolean isKeyUnused,
     boolean isIfAbsent,
+    boolean isAppendOnly,
     Metadata metadata) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
@@ -54,22 +56,47 @@ public record PutOptions(
         Optional.empty(),
         false,
         false,
+        false,
         Metadata.NONE);
   }
 
   public PutOptions withAck(Ack newAck) {
     return new PutOptions(
-        newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+        newAck,
+        idempotencyKey,
+        timeout,
+        id,
+        sequence,
+        isKeyUnused,
+        isIfAbsent,
+        isAppendOnly,
+        metadata);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
     return new PutOptions(
-        ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+        ack,
+        idempotencyKey,
+        newTimeout,
+        id,
+        sequence,
+        isKeyUnused,
+        isIfAbsent,
+        isAppendOnly,
+        metadata);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
     return new PutOptions(
-        ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+        ack,
+        Optional.of(newKey),
+        timeout,
+        id,
+        sequence,
+        isKeyUnused,
+        isIfAbsent,
+        isAppendOnly,
+        metadata);
   }
 
   /**
@@ -78,7 +105,8 @@ public record PutOptions(
    * whose outcome is unknown, which could then be stored twice.
    */
   public PutOptions withUnusedKey() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent, metadata);
+    return new PutOptions(
+        ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent, isAppendOnly, metadata);
   }
 
   /**
@@ -91,13 +119,31 @@ public record PutOptions(
    * domain, with an id, and in a sequence.
    */
   public PutOptions ifAbsent() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, metadata);
+    return new PutOptions(
+        ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, isAppendOnly, metadata);
+  }
+
+  /**
+   * Never replaces a value. In a bucket without versioning, the put then fails with {@link
+   * Failure.Reason#KEY_EXISTS} if the key has one. Elsewhere, all puts only append.
+   */
+  public PutOptions appendOnly() {
+    return new PutOptions(
+        ack, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, true, metadata);
   }
 
   /** Stores metadata with the value. */
   public PutOptions withMetadata(Metadata newMetadata) {
     return new PutOptions(
-        ack, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, newMetadata);
+        ack,
+        idempotencyKey,
+        timeout,
+        id,
+        sequence,
+        isKeyUnused,
+        isIfAbsent,
+        isAppendOnly,
+        newMetadata);
   }
 
   public PutOptions withId(EntryId restored) {
@@ -109,6 +155,7 @@ public record PutOptions(
         sequence,
         isKeyUnused,
         isIfAbsent,
+        isAppendOnly,
         metadata);
   }
 
@@ -121,6 +168,7 @@ public record PutOptions(
         Optional.of(newSequence),
         isKeyUnused,
         isIfAbsent,
+        isAppendOnly,
         metadata);
   }
 }

@@ -153,6 +153,47 @@ final class S3OperationsTest {
     assertThat(get("/brief/key").bytes()).hasSize(600_000);
   }
 
+  private static Reply putNative(String path, String value, String bearer) {
+    return node.send("PUT", "/mon/data/" + path, value, bearer);
+  }
+
+  @Test
+  void aPutThroughEitherApiReplacesAnUnversionedObject() {
+    put("/mixed", "");
+    String large = "v".repeat(600_000);
+    ok(putNative("mixed/key", "first", BEARER));
+    put("/mixed/key", "second");
+    assertThat(texts("ETag", get("/mixed?versions"))).hasSize(1);
+    for (String value : List.of(large, "m".repeat(10_000), "last")) {
+      ok(putNative("mixed/key", value, BEARER));
+      assertThat(texts("VersionId", get("/mixed?versions"))).containsExactly("null");
+      assertThat(get("/mixed/key", "If-Match: " + etagOf(value)).text()).isEqualTo(value);
+      assertThat(node.send("GET", "/mon/data/mixed/key?single", "", BEARER).text())
+          .isEqualTo(value);
+    }
+  }
+
+  @Test
+  void aNativePutReplacesNothingWithoutTheRightOrUnderAHoldOrALock() throws IOException {
+    put("/guarded", "");
+    Reply token = ok(node.send("POST", "/mon/tokens/appender?append=guarded", "", BEARER));
+    String appender =
+        "Authorization: Bearer " + new ObjectMapper().readTree(token.text()).get("token").asText();
+    ok(putNative("guarded/appended", "first", appender));
+    assertThat(putNative("guarded/appended", "second", appender).text())
+        .contains("key-exists", "needs the permission 'write'");
+    ok(putNative("guarded/appended", "third", BEARER));
+    assertThat(texts("VersionId", get("/guarded?versions"))).containsExactly("null");
+
+    for (String rule : List.of("hold=held", "lock=2099-01-01")) {
+      String path = "guarded/" + (rule.startsWith("hold") ? "held" : "locked");
+      ok(node.send("POST", "/mon/retention/guarded?" + rule, "", BEARER));
+      ok(putNative(path, "first", BEARER));
+      assertThat(putNative(path, "second", BEARER).status()).isEqualTo(409);
+      assertThat(get("/" + path).text()).isEqualTo("first");
+    }
+  }
+
   @Test
   void anUnversionedBucketNeedsAnIndexAndAValidName() {
     for (String target : List.of("Upper?create", "unindexed?create&noindex")) {

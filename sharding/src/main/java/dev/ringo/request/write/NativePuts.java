@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.format.Digests;
 import dev.ringo.format.Metadata;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.model.Failure;
@@ -13,17 +14,23 @@ import dev.ringo.model.PutResult;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.Versioning;
 import dev.ringo.request.PolicyGate;
 import dev.ringo.request.RequestsByName;
+import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The puts of the native API, which name their domain as users do, and obey its policy.
@@ -36,6 +43,27 @@ public record NativePuts(
       new Failure(
           Reason.INVALID, "only the S3 API and restores can write the metadata field 'object'");
 
+  private static final Failure APPEND_ONLY =
+      new Failure(
+          Reason.KEY_EXISTS,
+          "the key has a value, and the bucket has no versioning: replacing it needs the permission 'write'");
+
+  private record Put(
+      byte[] key,
+      Supplier<byte[]> md5,
+      BiFunction<PutOptions, PutChecks, CompletionStage<PutResult>> send) {
+
+    CompletionStage<PutResult> append(PutOptions options) {
+      return send.apply(options, PutChecks.NONE);
+    }
+
+    PutOptions asNullVersion(PutOptions options) {
+      Attributes version =
+          Attributes.of(EntryKind.VALUE).withEtag(HexFormat.of().formatHex(md5.get()));
+      return options.withMetadata(version.asNullVersion().applyTo(options.metadata()));
+    }
+  }
+
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, byte[] value, PutOptions options) {
     return byName.send(
@@ -47,7 +75,10 @@ public record NativePuts(
                 internalName,
                 key.length + Math.min(value.length, limits().inline()),
                 options,
-                checked -> puts.put(internalName, key, value, checked, PutChecks.NONE)));
+                new Put(
+                    key,
+                    () -> Digests.md5().digest(value),
+                    (checked, checks) -> puts.put(internalName, key, value, checked, checks))));
   }
 
   public CompletionStage<PutResult> put(
@@ -62,7 +93,10 @@ public record NativePuts(
                     internalName,
                     0,
                     options,
-                    checked -> puts.put(internalName, key, value, checked, PutChecks.NONE))),
+                    new Put(
+                        key,
+                        value.value()::md5,
+                        (checked, checks) -> puts.put(internalName, key, value, checked, checks)))),
         value);
   }
 
@@ -76,10 +110,7 @@ public record NativePuts(
   }
 
   private CompletionStage<PutResult> putNative(
-      DomainName domain,
-      int bytes,
-      PutOptions options,
-      Function<PutOptions, CompletionStage<PutResult>> put) {
+      DomainName domain, int bytes, PutOptions options, Put put) {
     return gate.put(domain, bytes, options, remaining -> putUnderPolicy(domain, remaining, put));
   }
 
@@ -88,7 +119,7 @@ public record NativePuts(
    * records its id, because it may get a new one while other entries refer to the old one.
    */
   private CompletionStage<PutResult> putUnderPolicy(
-      DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
+      DomainName domain, PutOptions options, Put put) {
     if (catalog.policy(domain).isStandby()) {
       return completedFuture(new PutResult.NotStored(Failure.STANDBY));
     }
@@ -102,13 +133,48 @@ public record NativePuts(
     Metadata metadata = options.metadata();
     boolean hasAttributes = !metadata.attributes().isEmpty();
     if (options.id().isPresent() && (hasAttributes || catalog.policy(domain).marksBucket())) {
-      return put.apply(
+      return put.append(
           options.withMetadata(
               Attributes.of(metadata).restoredFrom(options.id().get()).applyTo(metadata)));
     }
-    return hasAttributes
-        ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
-        : put.apply(withDefaultRetention(domain, options));
+    if (hasAttributes) {
+      return completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES));
+    }
+    Bucket bucket = new Bucket(domain, catalog.policy(domain));
+    return bucket.versioning() == Versioning.OFF
+        ? replace(bucket.policy(), options, put)
+        : put.append(withDefaultRetention(domain, options));
+  }
+
+  /**
+   * Writes the null version, as an S3 put does. If it may not destroy a value, the key must have
+   * none. A put in a sequence cannot have that condition, so it adds a version instead.
+   */
+  private CompletionStage<PutResult> replace(RetentionPolicy policy, PutOptions options, Put put) {
+    Optional<Failure> refusal = checkReplacement(policy, options, put.key());
+    if (refusal.isEmpty()) {
+      PutChecks checks = new PutChecks(Optional.empty(), Optional.of(policy.lockEnd()));
+      return put.send().apply(put.asNullVersion(options), checks);
+    } else if (options.sequence().isPresent()) {
+      return put.append(options);
+    }
+    return put.append(put.asNullVersion(options).ifAbsent())
+        .thenApply(
+            result ->
+                result.equals(ConditionalPuts.KEY_EXISTS) && !options.isIfAbsent()
+                    ? new PutResult.NotStored(refusal.get())
+                    : result);
+  }
+
+  private Optional<Failure> checkReplacement(
+      RetentionPolicy policy, PutOptions options, byte[] key) {
+    if (options.isAppendOnly()) {
+      return Optional.of(APPEND_ONLY);
+    }
+    Decision removal = policy.checkRemoval(Optional.of(key), catalog.timeReached());
+    return removal == Decision.UNAVAILABLE
+        ? Optional.of(Failure.LOCK_END_UNKNOWN)
+        : policy.reasonOf(removal, Optional.of(key)).map(it -> new Failure(Reason.LOCKED, it));
   }
 
   private PutOptions withDefaultRetention(DomainName domain, PutOptions options) {

@@ -17,6 +17,7 @@ import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
@@ -229,8 +230,10 @@ public final class DomainRequests {
     return Replies.DOMAIN_EXISTS;
   }
 
-  private static PutOptions putOptions(Call call) {
+  private static PutOptions putOptions(Call call, DomainName domain) {
     PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    options =
+        call.caller().may(Permission.WRITE, Optional.of(domain)) ? options : options.appendOnly();
     options = EntityTag.requiresAbsence(call) ? options.ifAbsent() : options;
     return call.header(UNUSED_KEY).equals(Optional.of("true")) ? options.withUnusedKey() : options;
   }
@@ -249,7 +252,7 @@ public final class DomainRequests {
 
   private Operation.OnBody put(
       Call call, DomainName domain, byte[] key, Function<PutResult, HttpResponse> reply) {
-    PutOptions fresh = putOptions(call).withMetadata(MetadataHeaders.of(call));
+    PutOptions fresh = putOptions(call, domain).withMetadata(MetadataHeaders.of(call));
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
@@ -334,7 +337,7 @@ public final class DomainRequests {
   }
 
   private Operation.OnBody batch(Call call, DomainName domain) {
-    PutOptions options = putOptions(call);
+    PutOptions options = putOptions(call, domain);
     Optional<String> key = idempotencyKey(call, ITEM_SUFFIX_BYTES);
     boolean summaryOnly = call.parameters().flag("summary");
     return () -> batches.put(call, domain, options, key, summaryOnly);
