@@ -103,7 +103,7 @@ spec:
                 matchLabels: {app: ringo}
       containers:
         - name: ringo
-          image: ringo:0.2.0
+          image: ringo:0.3.0
           env:
             - name: POD_NAME
               valueFrom:
