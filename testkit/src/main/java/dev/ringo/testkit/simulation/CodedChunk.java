@@ -331,8 +331,9 @@ final class CodedChunk {
   }
 
   /**
-   * Returns how many of the disks besides some must be lost before a blob is. An unfinished copy
-   * does not count, as it may be dropped at any time.
+   * Returns how many of the disks besides some must be lost before a blob is. A learner's unfinished
+   * copy does not count, as it may be dropped at any time. An in-sync replica is complete, even if
+   * it has crashed before it learned that the chunk is closed.
    */
   private int copies(Blob blob, Collection<Node> besides) {
     List<Node> nodes =
@@ -341,7 +342,7 @@ final class CodedChunk {
                 it ->
                     !besides.contains(it)
                         && !it.isForgotten()
-                        && it.replicaOf(chunk).log().isClosed())
+                        && (it.replicaOf(chunk).log().isClosed() || isInSync(it)))
             .toList();
     int whole =
         (int) nodes.stream().filter(it -> it.blobs.hasIntact(blob, Optional.empty())).count();
@@ -359,6 +360,10 @@ final class CodedChunk {
             .toList();
     return whole
         + (int) holders.subList(0, Coding.COPIES).stream().mapToLong(Long::longValue).sum();
+  }
+
+  private boolean isInSync(Node node) {
+    return node.blobs.replica().filter(chunk.state().inSync()::contains).isPresent();
   }
 
   /** Allows two losses, and more if the conversion is over and the blobs remain readable. */
@@ -396,6 +401,8 @@ final class CodedChunk {
         next);
     Violation.unless(
         next.nodes().stream()
+            // A forgotten node never returns, and its slot only awaits a replacement.
+            .filter(id -> !world.node(id).isForgotten())
             .collect(Collectors.groupingBy(id -> world.node(id).zone, Collectors.counting()))
             .values()
             .stream()
