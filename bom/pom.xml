@@ -33,7 +33,7 @@
   </scm>
 
   <properties>
-    <!-- Placeholder until the project has a public address. Set it before the first release: Maven Central shows it. -->
+    <!-- Placeholder until the project has a public address. scripts/publish refuses it. -->
     <project.address>https://ringo.example/ringo</project.address>
 
     <!-- Before raising one of these, read docs/decisions/0001-akka-version.md. -->
@@ -216,13 +216,16 @@
       </build>
     </profile>
     <profile>
-      <!-- Signs, and uploads to Maven Central: CONTRIBUTING.md has the command. -->
-      <id>central</id>
+      <!-- Signs with the key in MAVEN_GPG_KEY: scripts/publish. -->
+      <id>sign</id>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>
             <version>3.2.8</version>
+            <configuration>
+              <signer>bc</signer>
+            </configuration>
             <executions>
               <execution>
                 <id>sign</id>
@@ -232,6 +235,14 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Deploys to Maven Central: scripts/publish. -->
+      <id>central</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.sonatype.central</groupId>
             <artifactId>central-publishing-maven-plugin</artifactId>
@@ -239,6 +250,7 @@
             <extensions>true</extensions>
             <configuration>
               <publishingServerId>central</publishingServerId>
+              <autoPublish>true</autoPublish>
             </configuration>
           </plugin>
         </plugins>

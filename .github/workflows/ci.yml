@@ -21,26 +21,13 @@ jobs:
       - name: Run the checks as root, which the network partition tests require
         run: sudo --preserve-env=CI,JAVA_HOME .ci/run
 
-  nightly:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          # scripts/test-upgrade builds earlier releases.
-          fetch-depth: 0
-      - name: Allow unprivileged user namespaces, for the test of the container image
-        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: sudo --preserve-env=CI,JAVA_HOME scripts/check-release
-
   jdk25:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
