@@ -36,6 +36,18 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-serialization-jackson_2.13</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Gets no more security fixes; at.yawk.lz4 carries on the same classes. -->
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <version>1.13.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
