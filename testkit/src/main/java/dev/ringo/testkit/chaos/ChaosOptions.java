@@ -1,6 +1,7 @@
 package dev.ringo.testkit.chaos;
 
 import dev.ringo.model.GetOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -29,7 +30,7 @@ final class ChaosOptions {
   @Option(
       names = "--soak",
       description = {
-        "Runs on disk with small chunks, --tables, --removals, S3, backups and, from six nodes on,"
+        "Runs on disk with small chunks, --tables, --removals, S3, backups, a mirror and, from six nodes on,"
             + " erasure coding. Fails if a node's heap, threads or file descriptors grow."
             + " Needs Linux, a JDK and cc.",
         "Changes the defaults to --minutes 60 --nodes 6 --rate 3 --domains 2 --every 60"
@@ -179,6 +180,14 @@ final class ChaosOptions {
       description = "Directory for the nodes' logs (default: a new temporary directory).")
   Path logs;
 
+  @Option(
+      names = "--upgrade-from",
+      paramLabel = "LAUNCHER",
+      description =
+          "Starts the nodes with the script 'ringo' of an earlier release, which must be built,"
+              + " and upgrades them one by one under the load, before the faults.")
+  Path upgradeFrom;
+
   /** Applies {@code --soak} to the options that were not given. */
   void applySoak(Predicate<String> isGiven) {
     tables = true;
@@ -223,6 +232,9 @@ final class ChaosOptions {
     }
     if (soak && (kinds.contains(FaultKind.POWER_CUT) || kinds.contains(FaultKind.MOVE_CUT))) {
       return "--soak keeps one node running, so it allows no POWER_CUT or MOVE_CUT";
+    }
+    if (upgradeFrom != null && ((data == null && !soak) || !Files.isExecutable(upgradeFrom))) {
+      return "--upgrade-from needs an executable script, and --data or --soak";
     }
     if (atOnce != 1 && (atOnce != 2 || data == null || nodes < 5)) {
       return "--at-once must be 1, or 2 with --data and at least five nodes";

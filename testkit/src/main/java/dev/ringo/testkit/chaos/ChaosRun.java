@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** Runs a cluster under load and faults, then checks the recorded history. */
 final class ChaosRun {
@@ -37,7 +38,7 @@ final class ChaosRun {
   /** Options with enough memory for ten minutes of puts, even with only three nodes. */
   private static final NodeSpec SPEC = NodeSpec.small("768m");
 
-  private static final List<String> PERMANENT_LOSS_SETTINGS =
+  static final List<String> PERMANENT_LOSS_SETTINGS =
       List.of("ringo.leave.hand-over-on-shutdown=on", "ringo.replication.replace-after=10s");
 
   private final ChaosOptions options;
@@ -72,7 +73,7 @@ final class ChaosRun {
       Optional<DiskFaults> slowDisks = slowDisks();
       NodeSpec spec = slowDisks.map(it -> it.injectInto(spec())).orElseGet(this::spec);
       Fleet fleet = new Fleet(cluster, disks, spec, random, options, log);
-      fleet.start(options.nodes);
+      fleet.start(options.nodes, Optional.ofNullable(options.upgradeFrom));
       List<Workload> workloads = workloads(cluster, fleet);
       try {
         Faults faults = new Faults(cluster, fleet, slowDisks, workloads, log, random, options);
@@ -124,11 +125,12 @@ final class ChaosRun {
       DomainWorkload domains = new DomainWorkload(options, cluster);
       workloads.add(domains);
       if (options.soak) {
-        ProcessNode spared = fleet.spare();
+        Supplier<ProcessNode> spared = fleet.spare();
         if (options.nodes >= CodedWorkload.MIN_NODES) {
-          workloads.add(new CodedWorkload(options, fleet::anyS3Endpoint, spared));
+          workloads.add(new CodedWorkload(options, fleet::anyS3Endpoint, spared.get()));
         }
-        workloads.add(new BackupWorkload(options, spared.gateway(), domains));
+        workloads.add(new MirrorWorkload(options, spared.get().gateway()));
+        workloads.add(new BackupWorkload(options, spared.get().gateway(), domains));
         workloads.add(new ResourceMonitor(options, spared));
       }
     }
@@ -152,8 +154,13 @@ final class ChaosRun {
             PROGRESS_SECONDS,
             TimeUnit.SECONDS);
     try {
-      workloads.forEach(Workload::start);
+      workloads.stream().filter(it -> !it.needsUpgrade()).forEach(Workload::start);
       log.info("the load began at " + Instant.now());
+      if (options.upgradeFrom != null) {
+        workloads.forEach(workload -> workload.gaps.fault("UPGRADE"));
+        fleet.upgrade();
+      }
+      workloads.stream().filter(Workload::needsUpgrade).forEach(Workload::start);
       attempt(fleet, () -> injectFaults(faults, random, workloads));
       log.info("the faults are over");
       attempt(fleet, faults::end);

@@ -11,6 +11,7 @@ import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -60,7 +62,7 @@ final class Fleet {
   /** The time from which another node may fail; empty while a node is down. */
   private OptionalLong settledAt = OptionalLong.of(System.nanoTime());
 
-  private Optional<ProcessNode> spared = Optional.empty();
+  private Optional<NodeId> spared = Optional.empty();
 
   Fleet(
       ProcessHarness cluster,
@@ -79,10 +81,38 @@ final class Fleet {
     this.log = log;
   }
 
-  void start(int count) {
-    List<NodeSpec> specs = IntStream.range(0, count).mapToObj(i -> specOf(newId())).toList();
+  /** Starts the first nodes, with the launcher of an earlier release if there is one. */
+  void start(int count, Optional<Path> release) {
+    List<NodeSpec> specs =
+        IntStream.range(0, count)
+            .mapToObj(i -> specOf(newId()))
+            .map(node -> release.map(launcher -> awaitingUpgrade(node, launcher)).orElse(node))
+            .toList();
     nodes.addAll(cluster.start(specs));
     nodes.forEach(node -> log.info("started " + node));
+  }
+
+  /** Such a node keeps its replicas when it is stopped, as by default. */
+  private static NodeSpec awaitingUpgrade(NodeSpec node, Path launcher) {
+    return node.withLauncher(launcher)
+        .withSettings(
+            node.settings().stream()
+                .filter(setting -> !ChaosRun.PERMANENT_LOSS_SETTINGS.contains(setting))
+                .toArray(String[]::new));
+  }
+
+  /** Restarts the nodes one by one with this build, and waits for health in between. */
+  void upgrade() {
+    for (ProcessNode node : nodes()) {
+      awaitHealthy();
+      Awaitility.await()
+          .atMost(Duration.ofNanos(settleNanos).plus(EXIT_TIMEOUT))
+          .until(this::isSettled);
+      log.info("UPGRADE: " + node);
+      stop(node);
+      restart(List.of(node.id()));
+    }
+    awaitHealthy();
   }
 
   private NodeSpec specOf(NodeId id) {
@@ -133,16 +163,21 @@ final class Fleet {
     settledAt = OptionalLong.of(System.nanoTime() + settleNanos);
   }
 
-  /** Exempts the newest node from faults, and returns it. */
-  ProcessNode spare() {
-    spared = Optional.of(nodes.get(nodes.size() - 1));
-    return spared.get();
+  /** Exempts the newest node from faults. An upgrade gives it a new process at the same address. */
+  Supplier<ProcessNode> spare() {
+    NodeId id = nodes.get(nodes.size() - 1).id();
+    spared = Optional.of(id);
+    return () ->
+        cluster.nodes().stream()
+            .filter(node -> node.id().equals(id))
+            .findAny()
+            .orElseThrow(() -> new IllegalStateException("the spared node " + id + " is down"));
   }
 
   /** Returns the targets of a fault, in random order. */
   List<ProcessNode> any(int count) {
     List<ProcessNode> targets = new ArrayList<>(nodes);
-    spared.ifPresent(targets::remove);
+    targets.removeIf(node -> spared.equals(Optional.of(node.id())));
     Collections.shuffle(targets, random);
     return targets.subList(0, count);
   }
@@ -161,13 +196,17 @@ final class Fleet {
     disks.ifPresent(all -> targets.forEach(node -> all.cutPower(node.id())));
   }
 
-  void leave(ProcessNode node) {
+  private void stop(ProcessNode node) {
     nodes.remove(node);
     markDown();
     int code = node.terminate();
     if (code != ExitCode.OK) {
-      problem("node " + node.id() + " was asked to leave and exited with " + code);
+      problem("node " + node.id() + " was asked to stop and exited with " + code);
     }
+  }
+
+  void leave(ProcessNode node) {
+    stop(node);
     // A node whose handover timed out counts as missing.
     awaitGone(node, () -> tryForget(node) || hasLeft(node));
   }

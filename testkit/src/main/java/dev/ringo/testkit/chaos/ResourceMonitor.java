@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,13 +62,18 @@ final class ResourceMonitor extends Workload {
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(10);
   private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
-  private final ProcessNode node;
+  private final Supplier<ProcessNode> node;
   private final List<Sample> samples = new ArrayList<>();
   private volatile String latest = "no sample yet";
 
-  ResourceMonitor(ChaosOptions options, ProcessNode node) {
+  ResourceMonitor(ChaosOptions options, Supplier<ProcessNode> node) {
     super(options);
     this.node = node;
+  }
+
+  @Override
+  boolean needsUpgrade() {
+    return true;
   }
 
   @Override
@@ -85,7 +91,7 @@ final class ResourceMonitor extends Workload {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     String health;
     try {
-      health = node.get("/mon/ring/health").toString();
+      health = node.get().get("/mon/ring/health").toString();
     } catch (IOException e) {
       health = e.toString();
     }
@@ -135,7 +141,7 @@ final class ResourceMonitor extends Workload {
   private boolean jcmd(String command, Path output) {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     return SystemCommand.succeeds(
-        new ProcessBuilder(jcmd, Long.toString(node.pid()), command), output, TIMEOUT);
+        new ProcessBuilder(jcmd, Long.toString(node.get().pid()), command), output, TIMEOUT);
   }
 
   /** Returns each descriptor's target. The name of a deleted file ends with "(deleted)". */
@@ -153,14 +159,14 @@ final class ResourceMonitor extends Workload {
 
   private List<Path> list(String directory) throws IOException {
     try (Stream<Path> entries =
-        Files.list(Path.of("/proc", Long.toString(node.pid()), directory))) {
+        Files.list(Path.of("/proc", Long.toString(node.get().pid()), directory))) {
       return entries.toList();
     }
   }
 
   @Override
   Findings check() {
-    StringBuilder text = new StringBuilder("\nresources of " + node + ":");
+    StringBuilder text = new StringBuilder("\nresources of " + node.get() + ":");
     samples.forEach(sample -> text.append("\n         ").append(sample));
     if (samples.size() < Trend.MIN_SAMPLES
         || samples.get(samples.size() - 1).second() < options.duration().toSeconds() * 3 / 4) {

@@ -49,6 +49,11 @@ abstract class Workload implements AutoCloseable {
   /** Creates the data, and starts the clients. */
   abstract void start();
 
+  /** Whether the workload starts only when all nodes run this build. */
+  boolean needsUpgrade() {
+    return false;
+  }
+
   /** Whether the history is nearly full. */
   boolean isHistoryFull() {
     return false;
