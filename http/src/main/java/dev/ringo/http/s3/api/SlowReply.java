@@ -103,7 +103,8 @@ final class SlowReply {
     Optional<S3Exception> known = S3Failures.translate(failure);
     String message = "A copy or completion failed after its reply had begun";
     known.ifPresentOrElse(
-        it -> LOG.warn("{}: {}", message, it.error().code()), () -> LOG.warn(message, failure));
+        it -> LOG.warn("{}: {}: {}", message, it.error().code(), it.getMessage()),
+        () -> LOG.warn(message, failure));
     return known.orElse(S3Error.INTERNAL_ERROR.exception("Internal error; see the node's log."));
   }
 
