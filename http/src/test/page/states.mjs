@@ -1,22 +1,10 @@
-// The console with a healthy cluster, a full disk, a failed node and a lost majority. Also takes the docs' screenshots.
+// The console with a healthy cluster, a full disk, a failed node and a lost majority. Also takes the docs' screenshots of these.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pause } from './cluster.mjs';
-import { HOSTILE, IMAGES, PHONE, cluster, fits, image, isAccessible, open, post, state } from './support.mjs';
+import { HOSTILE, PHONE, cluster, fits, image, isAccessible, open, state } from './support.mjs';
 
 const row = async (page, title) => (await page.locator(`dt:text-is("${title}") + dd`).textContent()).trim();
-
-/** Generates load for a few minutes, so that the screenshot's charts have data. */
-async function work() {
-  const end = Date.now() + Number(process.env.PAGE_IMAGES_AFTER ?? 300_000);
-  for (let i = 0; Date.now() < end; i += 1) {
-    const { url } = cluster.nodes[i % 3];
-    await post(url, `/mon/data/invoices/2026-${1000 + (i % 300)}`, `{"customer":${i},"total":${i % 97}}`);
-    for (let j = 0; j < 2 + Math.sin(i / 100); j += 1) await (await fetch(`${url}/mon/data/events/2026-12-1${j}`)).text();
-    await pause(150 + 100 * Math.sin(i / 60));
-  }
-}
 
 test('the jobs are listed, and a failing one names its item and cause', async (t) => {
   const page = await open(t, PHONE);
@@ -72,13 +60,6 @@ test('each state says what is wrong, since when, where, what works, and what to 
   const page = await open(t);
   await state(page, 'ok');
   await page.locator('.nodes tbody tr').nth(2).waitFor();
-  if (IMAGES) {
-    await work();
-    await page.reload();
-    await page.locator('#load ~ .charts canvas').nth(1).waitFor();
-    await pause(1000);
-  }
-  await image(page, 'console', { fullPage: true });
 
   const full = (await cluster.add(['--set', 'ringo.store.min-free-space=1PiB'])).slice(0, 8);
   await state(page, 'read-only');

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Checks replica events, snapshots and data messages against the files in {@code golden/}. A
  * failure means that a format has changed: see "Changing a format" in {@code
- * docs/reference/disk-format.md}.
+ * docs/internals/formats.md}.
  */
 final class GoldenFileTest {
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /**
  * The states of neighbouring chunk ids in one array, which is the same on the heap, in files and in
  * messages. It is a slotted page with a dictionary of its domains and stores; see {@code
- * docs/reference/disk-format.md}. Immutable.
+ * docs/internals/formats.md}. Immutable.
  */
 final class ChunkPage {
   /** A larger page is split, unless it has only one row. */

@@ -40,7 +40,7 @@ final class MetadataLayoutTest {
     Path actual = Files.write(Path.of("target/metadata-layout.txt"), layout);
 
     assertThat(layout)
-        .as("see %s, and 'Changing a format' in docs/reference/disk-format.md", actual)
+        .as("see %s, and 'Changing a format' in docs/internals/formats.md", actual)
         .containsExactlyElementsOf(
             Files.readAllLines(Path.of("src/test/resources/metadata-layout.txt")));
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files of the metadata log in a node's {@link MetadataDirectory}, as in {@code
- * docs/reference/disk-format.md}. Not thread-safe.
+ * docs/internals/formats.md}. Not thread-safe.
  */
 public final class LogFiles {
   /** The name of the log's directory. */
