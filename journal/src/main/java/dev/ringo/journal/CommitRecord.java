@@ -7,8 +7,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Bytes that are appended to a data file. {@code docs/internals/formats.md} specifies the
- * format.
+ * Bytes that are appended to a data file. {@code docs/internals/formats.md} specifies the format.
  *
  * @param offset the position of the bytes in the data file
  */

@@ -656,19 +656,20 @@ final class DataFile {
     }
   }
 
-  /** Drops deleted events if they are most of the file. Readers may still use the old file. */
+  /**
+   * Drops deleted events if they are most of the file, or all that the latest snapshot has. Readers
+   * may still use the old file.
+   */
   void compact() throws IOException {
-    if (deletedTo < highest && end < MIN_COMPACTION_BYTES) {
+    Optional<RecoveryPoint> snapshot =
+        snapshotEnd.filter(it -> it.id() == id && it.highest() <= deletedTo);
+    if (snapshot.isEmpty() && deletedTo < highest && end < MIN_COMPACTION_BYTES) {
       return;
     }
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
-      long start =
-          snapshotEnd
-              .filter(it -> it.id() == id && it.highest() <= deletedTo)
-              .map(RecoveryPoint::offset)
-              .orElse((long) HEADER_BYTES);
+      long start = snapshot.map(RecoveryPoint::offset).orElse((long) HEADER_BYTES);
       Compaction compaction = Compaction.of(file, start, end, deletedTo, highest);
-      if (compaction.isPossible() && compaction.bytes() < end / 2) {
+      if (compaction.isPossible() && (snapshot.isPresent() || compaction.bytes() < end / 2)) {
         close();
         replace(compaction, file);
       }
@@ -678,11 +679,13 @@ final class DataFile {
   private synchronized void replace(Compaction compaction, FileChannel file) throws IOException {
     Path fresh = directory.resolve(NAME + Disk.TEMP_SUFFIX);
     long freshId = id == 0 ? freshId() : HighWaterMark.successorOf(id);
+    // The deletion must not count the events after it: an accepted loss may cut them off.
+    Deletion deletion = new Deletion(deletedTo, compaction.endsWith(highest) ? deletedTo : highest);
     Disk.write(
         fresh,
         out -> {
           Disk.writeAll(out, 0, ByteBuffer.wrap(EventReader.firstFrame(freshId)));
-          compaction.copyTo(file, out, HEADER_BYTES, new Deletion(deletedTo, highest));
+          compaction.copyTo(file, out, HEADER_BYTES, deletion);
         });
     long freshEnd = Files.size(fresh);
     heads.delete(

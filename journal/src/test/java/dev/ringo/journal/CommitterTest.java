@@ -117,6 +117,41 @@ final class CommitterTest {
     }
   }
 
+  /** Returns a file whose first two events were deleted after three more had been written. */
+  private static DataFile deletedAfterASlowSnapshot(JournalFiles files) {
+    DataFile file = files.of("id");
+    files.committer().write(file, List.of(event(1), event(2))).join();
+    RecoveryPoint snapshot = file.endAfter(2).orElseThrow();
+    files.committer().write(file, List.of(event(3), event(4), event(5))).join();
+    files.committer().run(() -> file.saveRecoveryPoint(snapshot)).join();
+    files.committer().delete(file, 2).join();
+    return file;
+  }
+
+  /** A table's damaged file is repaired this way, however short it is. */
+  @Test
+  void theEventsInASnapshotAlwaysLeaveTheFile() throws IOException {
+    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
+      assertThat(numbersIn(deletedAfterASlowSnapshot(files).path())).containsExactly(3L, 4L, 5L);
+    }
+  }
+
+  /** Otherwise a table would take its snapshot for an outdated one, and delete it. */
+  @Test
+  void anAcceptedLossEndsWithTheLastEventThatIsLeft() throws IOException {
+    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
+      DataFile file = deletedAfterASlowSnapshot(files);
+      try (FileChannel data = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
+        data.truncate(150_000);
+      }
+      ReadablePrefix prefix = new ReadablePrefix(2, false, Optional.empty());
+      files.committer().run(() -> prefix.replace(files, "id", directory.resolve("damaged"))).join();
+
+      assertThat(numbersIn(file.path())).containsExactly(3L);
+      assertThat(files.of("id").highest()).isEqualTo(3);
+    }
+  }
+
   /** The node still responds, so no other node knows that it is missing acknowledged entries. */
   @Test
   void aStalledDiskIsReported() throws IOException {
