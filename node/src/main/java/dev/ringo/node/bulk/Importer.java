@@ -6,6 +6,7 @@ import dev.ringo.node.cli.Progress;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,7 @@ final class Importer {
       return;
     }
     changed += contents == null ? 0 : 1;
-    if (duplicates.skips(item)) {
+    if (isDuplicate(item)) {
       skip(item);
       return;
     } else if (item.isLarge()) {
@@ -154,6 +155,17 @@ final class Importer {
     if (System.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS) {
       save();
     }
+  }
+
+  /** In a bucket without versioning, an item in the batch replaces the value that was found. */
+  private boolean isDuplicate(Item item) throws IOException {
+    if (!duplicates.skips(item)) {
+      return false;
+    } else if (batch.stream().noneMatch(earlier -> Arrays.equals(earlier.key(), item.key()))) {
+      return true;
+    }
+    sendBatch();
+    return duplicates.skips(item);
   }
 
   private void skip(Item item) throws IOException {

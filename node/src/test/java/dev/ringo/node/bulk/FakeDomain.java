@@ -27,6 +27,7 @@ final class FakeDomain {
   private final List<String> sent = new ArrayList<>();
   private Function<String, String> refuse = key -> "";
   private final List<String> unusedKeyHeaders = new ArrayList<>();
+  private boolean isUnversioned;
   private int answersBeforeItBreaks = Integer.MAX_VALUE;
 
   FakeDomain(FakeGateway gateway) {
@@ -103,6 +104,11 @@ final class FakeDomain {
 
   static void confirmMetadata(HttpExchange exchange) {}
 
+  /** Lets each put replace its key's value. */
+  synchronized void disableVersioning() {
+    isUnversioned = true;
+  }
+
   /** Removes all data, as expiry does. */
   synchronized void clear() {
     known.clear();
@@ -150,6 +156,7 @@ final class FakeDomain {
       return "[\"error\",\"" + code + "\",\"Refused.\"]";
     }
     if (known.add(idempotencyKey)) {
+      stored.removeIf(item -> isUnversioned && item.startsWith(key + "="));
       stored.add(key + "=" + value);
     }
     return "[\"ok\",\"n\",\"C\",\"E\"]";

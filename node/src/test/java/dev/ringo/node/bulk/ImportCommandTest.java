@@ -116,6 +116,15 @@ final class ImportCommandTest {
   }
 
   @Test
+  void skippingDuplicatesEndsWithTheLastValueInABucketWithoutVersioning() throws IOException {
+    domain.disableVersioning();
+    String rows = "key,value\nk,old\nk,new\n";
+    assertThat(run(file("a.csv", rows)).code()).isZero();
+    assertThat(run(file("b.csv", rows), "--duplicates=skip").code()).isZero();
+    assertThat(domain.stored()).containsExactly("k=new");
+  }
+
+  @Test
   void aLostStateFileIsNoticedAlthoughTheFirstItemIsNew() throws IOException {
     assertThat(run(file("old.jsonl", LINES)).code()).isZero();
     gateway.on("GET /mon/data/d/a", 200, "");
