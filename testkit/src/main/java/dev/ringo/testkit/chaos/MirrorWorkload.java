@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Mirrors all domains and buckets to a standby of one node with the command line. The mirror must
@@ -56,7 +58,7 @@ final class MirrorWorkload extends Workload {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    run(1, SAMPLE_INTERVAL, client -> this::sampleLag);
+    run(1, SAMPLE_INTERVAL, client -> () -> lag().ifPresent(lagSeconds::add));
   }
 
   private ProcessBuilder command(String... flags) {
@@ -70,14 +72,26 @@ final class MirrorWorkload extends Workload {
     return directory.resolve(name + ".log");
   }
 
-  private void sampleLag() {
+  private Optional<Double> lag() {
     try {
       JsonNode lag = standby.get("/mon/ring/health").path("standby").path("lag_seconds");
-      if (lag.isNumber()) {
-        lagSeconds.add(lag.asDouble());
-      }
+      return Optional.of(lag).filter(JsonNode::isNumber).map(JsonNode::asDouble);
     } catch (IOException e) {
-      // The report has the number of samples, and the comparison needs the standby.
+      return Optional.empty();
+    }
+  }
+
+  /** Whether the running mirror copies all that was written until now. */
+  private boolean becomesLevel() {
+    long start = System.nanoTime();
+    try {
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .until(() -> lag().filter(it -> it < (System.nanoTime() - start) / 1e9).isPresent());
+      return true;
+    } catch (ConditionTimeoutException e) {
+      return false;
     }
   }
 
@@ -90,15 +104,12 @@ final class MirrorWorkload extends Workload {
   }
 
   private Optional<String> problem() {
-    if (!mirror.orElseThrow().isAlive() || lagSeconds.isEmpty()) {
-      return Optional.of("the mirror has exited, or was never level, see " + log("mirror"));
+    if (!becomesLevel()) {
+      return Optional.of("the standby does not become level, see " + log("mirror"));
     }
-    for (String step : List.of("once", "check")) {
-      if (!SystemCommand.succeeds(command("--" + step), log(step), TIMEOUT)) {
-        return Optional.of("the standby differs from its source, see " + log(step));
-      }
-    }
-    return Optional.empty();
+    return SystemCommand.succeeds(command("--check"), log("check"), TIMEOUT)
+        ? Optional.empty()
+        : Optional.of("the standby differs from its source, see " + log("check"));
   }
 
   @Override

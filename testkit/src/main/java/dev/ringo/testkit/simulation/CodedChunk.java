@@ -331,9 +331,9 @@ final class CodedChunk {
   }
 
   /**
-   * Returns how many of the disks besides some must be lost before a blob is. A learner's unfinished
-   * copy does not count, as it may be dropped at any time. An in-sync replica is complete, even if
-   * it has crashed before it learned that the chunk is closed.
+   * Returns how many of the disks besides some must be lost before a blob is. A learner's
+   * unfinished copy does not count, as it may be dropped at any time. An in-sync replica is
+   * complete, even if it has crashed before it learned that the chunk is closed.
    */
   private int copies(Blob blob, Collection<Node> besides) {
     List<Node> nodes =
