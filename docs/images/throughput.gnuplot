@@ -2,18 +2,18 @@
 
 # size in kB, and requests per second: Ringo, SeaweedFS, MinIO
 $puts << END
-1 2017 886 387
-16 1044 687 392
-128 241 239 248
-1000 43.6 48.9 92.7
-20000 3.1 3.0 7.4
+1 2487 1615 602
+16 1623 1321 575
+128 461 463 388
+1000 65.2 92.6 200
+20000 6.53 5.17 25.2
 END
 $gets << END
-1 3650 4229 2132
-16 2417 2573 1622
-128 1260 1662 1182
-1000 323 412 482
-20000 24.7 32.3 45.3
+1 4569 9324 5654
+16 4444 6341 5644
+128 2459 2814 2794
+1000 852 697 1104
+20000 68.3 66.3 98
 END
 
 set terminal svg size 760,340 font 'sans-serif,13' background 'white'
@@ -35,9 +35,9 @@ set linetype 3 linecolor '#bc4c00' pointtype 5 pointsize 0.7
 array names[3] = ['Ringo', 'SeaweedFS', 'MinIO']
 
 set title 'Puts'
-set yrange [0.3:200]
+set yrange [0.3:700]
 plot for [i=1:3] $puts using 1:($1 * column(i + 1) / 1000) linetype i title names[i]
 set title 'Gets'
-set yrange [1:1200]
+set yrange [3:2500]
 plot for [i=1:3] $gets using 1:($1 * column(i + 1) / 1000) linetype i title names[i]
 unset multiplot
