@@ -198,7 +198,8 @@ final class FilesTest {
     ringo("put", name, "a/b c", "new");
     ringo("put", name, "other", "value");
     assertThat(ringo("get", name, "a/b c")).isEqualTo("new");
-    assertThat(ringo("get", name, "a/b c", "--all")).isEqualTo("old\nnew\n");
+    assertThat(ringo("get", name, "a/b c", "--all").lines())
+        .isEqualTo(kind.equals("--unversioned") ? List.of("new") : List.of("old", "new"));
     assertThat(ringo("ls", name)).isEqualTo("a/b c\nother\n");
     assertThat(ringo("ls", name, "a/")).isEqualTo("a/b c\n");
 

@@ -13,11 +13,6 @@ final class TableLogTest {
 
   private static final Epoch EPOCH = new Epoch(1, 7);
 
-  private static Batch put(long index) {
-    byte[] frame = Frame.encode(EntryId.at(1_000), 0, new byte[] {1}, new byte[] {(byte) index});
-    return new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame);
-  }
-
   /** The tombstones since the last compaction stay, and must not delay the next one. */
   @Test
   void aLogOfManyDeletedKeysDoesNotGrow() {
