@@ -25,7 +25,7 @@ public final class TableSnapshots {
 
   private final ActorSystem<?> system;
   private final NodeStore store;
-  private final Map<ChunkId, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+  private final Map<ChunkId, CompletionStage<Void>> inFlight = new ConcurrentHashMap<>();
 
   public TableSnapshots(ActorSystem<?> system, NodeStore store) {
     this.system = system;
