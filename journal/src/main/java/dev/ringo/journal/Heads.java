@@ -20,7 +20,7 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * A copy of a range of a data file without its inline values: frame headers, keys, metadata,
- * references to blobs, and the journal's own frames. {@code docs/reference/disk-format.md} has the
+ * references to blobs, and the journal's own frames. {@code docs/internals/formats.md} has the
  * encoding.
  *
  * @param file the id of the data file

@@ -26,7 +26,7 @@ import java.util.stream.StreamSupport;
  * The index of a sealed chunk's entries, in an immutable file. A damaged file is rebuilt from the
  * entries. Mapping the file checks its CRC, and each lookup checks that the index matches the
  * entries. The offsets of the few entries after the seal are in memory. Thread-safe. The format, as
- * in {@code docs/reference/disk-format.md}:
+ * in {@code docs/internals/formats.md}:
  *
  * <pre>
  *   header | offset of each entry | newest second up to each 16th entry | entries with an idempotency key

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /**
  * The key, index and summary of each entry of a log, sorted by key and index, in memory or in a
  * file. Within a block, each key omits the prefix that it shares with the key before. Immutable and
- * thread-safe. The format, as in {@code docs/reference/disk-format.md}:
+ * thread-safe. The format, as in {@code docs/internals/formats.md}:
  *
  * <pre>
  *   blocks | offset of each block
