@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,8 +34,8 @@ final class ResourceMonitor extends Workload {
    *
    * @param heapKib the live objects after a full collection
    * @param descriptors all open file descriptors
-   * @param dataFiles the distinct data files among them that still exist. They are in a bounded
-   *     cache, which fills as chunks are added
+   * @param dataFiles those of data files that still exist, at most one to read and one to write for
+   *     each. They are in two bounded caches, which fill as chunks are added
    */
   private record Sample(long second, long heapKib, long threads, long descriptors, long dataFiles) {
 
@@ -44,6 +46,8 @@ final class ResourceMonitor extends Workload {
           second, heapKib, threads, descriptors, dataFiles);
     }
   }
+
+  private record Descriptor(Path path, boolean isWritable) {}
 
   private record Resource(String name, ToLongFunction<Sample> usage, long noise) {}
 
@@ -109,9 +113,12 @@ final class ResourceMonitor extends Workload {
   private void sample(long second) {
     try {
       // Before the collection, which would close leaked files.
-      List<Path> files = openFiles();
+      List<Descriptor> files = openFiles();
       long dataFiles =
-          files.stream().filter(file -> file.endsWith(EventReader.DATA_FILE)).distinct().count();
+          files.stream()
+              .filter(file -> file.path().endsWith(EventReader.DATA_FILE))
+              .distinct()
+              .count();
       Sample sample =
           new Sample(
               second, liveBytes(second) / 1024, list("task").size(), files.size(), dataFiles);
@@ -120,7 +127,7 @@ final class ResourceMonitor extends Workload {
       jcmd("Thread.print", options.logs.resolve("threads-" + second + ".txt"));
       Files.write(
           options.logs.resolve("files-" + second + ".txt"),
-          files.stream().map(Path::toString).sorted().toList());
+          files.stream().map(it -> it.path() + (it.isWritable() ? " rw" : " r")).sorted().toList());
     } catch (IOException | UncheckedIOException e) {
       latest = "sampling failed: " + e;
     }
@@ -145,11 +152,15 @@ final class ResourceMonitor extends Workload {
   }
 
   /** Returns each descriptor's target. The name of a deleted file ends with "(deleted)". */
-  private List<Path> openFiles() throws IOException {
-    List<Path> files = new ArrayList<>();
+  private List<Descriptor> openFiles() throws IOException {
+    List<Descriptor> files = new ArrayList<>();
     for (Path descriptor : list("fd")) {
       try {
-        files.add(Files.readSymbolicLink(descriptor));
+        // The permissions of the link are the descriptor's access mode.
+        boolean isWritable =
+            Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS)
+                .contains(PosixFilePermission.OWNER_WRITE);
+        files.add(new Descriptor(Files.readSymbolicLink(descriptor), isWritable));
       } catch (NoSuchFileException e) {
         // It was closed after the listing.
       }
