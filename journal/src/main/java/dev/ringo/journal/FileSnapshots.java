@@ -221,7 +221,7 @@ public final class FileSnapshots extends SnapshotStore {
 
   /**
    * Saves a snapshot in the background. Akka stashes an actor's commands during its own snapshots,
-   * whereas the caller may go on persisting events once this has returned.
+   * whereas the caller may persist more events once this has returned.
    *
    * @param metadata has the sequence number of the actor's last event, with none in flight
    * @param snapshot called on another thread

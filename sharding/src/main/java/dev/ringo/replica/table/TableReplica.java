@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * The actor of a replica of a table's partition, whose log is compacted. When its last batches are
- * large compared with its map, it takes a snapshot and deletes its events. Appends go on while the
- * snapshot is written.
+ * large compared with its map, it takes a snapshot and deletes its events. Appends continue while
+ * the snapshot is written.
  *
  * <pre>
  *   event persisted ──worth it──> compacted, snapshot ──saved──> events up to there deleted
