@@ -112,7 +112,10 @@ public record SlotPlan(
         .findFirst();
   }
 
-  /** Prefers a slot that the node's zone has already, which leaves room for another. */
+  /**
+   * Prefers a slot that the node's zone has already, which leaves room for another. A zone can list
+   * too many if a forgotten node has returned to it, and then gets none.
+   */
   private Optional<Slot> slotFor(NodeId node, List<Slot> slots) {
     List<Slot> inZone =
         all()
@@ -120,6 +123,9 @@ public record SlotPlan(
             .map(coding::slotOf)
             .distinct()
             .toList();
+    if (inZone.size() > Slot.PARITY) {
+      return Optional.empty();
+    }
     return slots.stream()
         .filter(inZone::contains)
         .findFirst()

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -196,7 +197,7 @@ final class CodedChunk {
         && world.nodes.stream()
             .flatMap(node -> node.blobs.replica().stream())
             .allMatch(state::contains)
-        && state.nodes().stream().allMatch(id -> world.node(id).replicaOf(chunk).log().isClosed());
+        && state.nodes().stream().map(world::node).allMatch(this::isClosed);
   }
 
   private void proposeCoding(Node node, ChunkState state) {
@@ -331,19 +332,16 @@ final class CodedChunk {
   }
 
   /**
-   * Returns how many of the disks besides some must be lost before a blob is. A learner's
-   * unfinished copy does not count, as it may be dropped at any time. An in-sync replica is
-   * complete, even if it has crashed before it learned that the chunk is closed.
+   * Returns how many of the disks besides some must be lost before a blob is. Only closed replicas
+   * count, as any other may become a learner, whose copy may be dropped at any time.
    */
   private int copies(Blob blob, Collection<Node> besides) {
+    return copiesOn(blob, it -> !besides.contains(it) && isClosed(it));
+  }
+
+  private int copiesOn(Blob blob, Predicate<Node> counted) {
     List<Node> nodes =
-        world.nodes.stream()
-            .filter(
-                it ->
-                    !besides.contains(it)
-                        && !it.isForgotten()
-                        && (it.replicaOf(chunk).log().isClosed() || isInSync(it)))
-            .toList();
+        world.nodes.stream().filter(it -> !it.isForgotten()).filter(counted).toList();
     int whole =
         (int) nodes.stream().filter(it -> it.blobs.hasIntact(blob, Optional.empty())).count();
     List<Long> holders =
@@ -360,6 +358,10 @@ final class CodedChunk {
             .toList();
     return whole
         + (int) holders.subList(0, Coding.COPIES).stream().mapToLong(Long::longValue).sum();
+  }
+
+  private boolean isClosed(Node node) {
+    return node.replicaOf(chunk).log().isClosed();
   }
 
   private boolean isInSync(Node node) {
@@ -380,7 +382,8 @@ final class CodedChunk {
   /** Call it after anything was deleted. */
   void check() {
     for (Blob blob : live()) {
-      int copies = copies(blob, List.of());
+      // An in-sync replica is complete, even if it crashed before it learned of the closing.
+      int copies = copiesOn(blob, it -> isClosed(it) || isInSync(it));
       Violation.unless(
           copies >= Math.max(1, Coding.COPIES - losses),
           "any two disks can be lost, less those that were",
@@ -400,10 +403,10 @@ final class CodedChunk {
         "each slot has one replica",
         next);
     Violation.unless(
-        next.nodes().stream()
-            // A forgotten node never returns, and its slot only awaits a replacement.
-            .filter(id -> !world.node(id).isForgotten())
-            .collect(Collectors.groupingBy(id -> world.node(id).zone, Collectors.counting()))
+        next.replicas().stream()
+            // The slot of a lost store has no fragments, and only awaits a replacement.
+            .filter(it -> it.isIn(world.stores(node -> !node.isForgotten())))
+            .collect(Collectors.groupingBy(it -> world.nodeOf(it).zone, Collectors.counting()))
             .values()
             .stream()
             .allMatch(count -> count <= Slot.PARITY),
