@@ -1,6 +1,7 @@
 package dev.ringo.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.DiskFaults;
@@ -109,8 +110,16 @@ final class DurabilityIT {
     client.ok("POST", DOMAIN + "/logged", padding);
     faults.skipSyncs(filesWith("medium third").get(0));
     client.ok("POST", DOMAIN + "/unsynced", padding);
+    // Any later write syncs the commit log's marker of that value, which reveals its loss.
+    client.ok("PUT", TABLE + "/key", "value");
     cutPower();
-    assertThat(client.get(DOMAIN + "/unsynced")).isEmpty();
+    Awaitility.await("the loss is reported")
+        .atMost(RetryingClient.LIMIT)
+        .untilAsserted(
+            () ->
+                assertThatIOException()
+                    .isThrownBy(() -> client.sendOnce("GET", DOMAIN + "/unsynced", ""))
+                    .withMessageContaining("\"code\":\"damaged\""));
   }
 
   @Test
