@@ -78,25 +78,28 @@ export const Check = ({ label, name }) => html`<label class="check"><input type=
  * @param buttons the button labels, the default first
  * @param action receives the fields and the label of the pressed button, and returns the message to display
  * @param dangerous the label of the button that exposes or destroys data, or a list of them
- * @param ask receives the fields and the label of a dangerous button, and returns the question that it asks first
+ * @param ask receives the fields and the label of a dangerous button, and returns the question that it asks first, or a promise of it
+ * @param keepsFields whether the fields stay after the action, as they should in a form that edits a setting
+ * @param onCancel is called for the button Cancel, instead of the action
  */
-export function Form({ label, buttons, action, dangerous, ask, children }) {
+export function Form({ label, buttons, action, dangerous, ask, keepsFields, onCancel, children }) {
   const [status, setStatus] = useState({});
   const [asked, setAsked] = useState();
   const isDangerous = (button) => [dangerous].flat().includes(button);
   const submit = (event) => {
     event.preventDefault();
-    if (status.state === 'busy') return;
     const form = event.currentTarget;
     const button = event.submitter?.value ?? buttons[0];
-    if (ask && isDangerous(button)) setAsked({ form, button, question: ask(form.elements, button) });
+    if (status.state === 'busy') return;
+    if (button === CANCEL && onCancel) onCancel();
+    else if (ask && isDangerous(button)) setAsked({ form, button });
     else run(form, button);
   };
   const run = async (form, button) => {
     setStatus({ state: 'busy', message: 'Working …' });
     try {
       setStatus({ state: 'done', message: await action(form.elements, button) });
-      form.reset();
+      if (!keepsFields) form.reset();
     } catch (error) {
       const isKnown = error instanceof ApiError;
       setStatus({ state: 'failed', message: isKnown ? error.message : 'The node did not respond. The request may still have succeeded.' });
@@ -105,12 +108,13 @@ export function Form({ label, buttons, action, dangerous, ask, children }) {
   const styleOf = (name, i) => (isDangerous(name) ? `danger ${ask ? 'quiet' : ''}` : (i > 0 && buttons[0] !== CANCEL) || name === CANCEL ? 'quiet' : '');
   return html`
     ${asked && html`
-      <${Question} label=${asked.button} isDangerous action=${() => { run(asked.form, asked.button); }} onClose=${() => setAsked()}>${asked.question}<//>`}
+      <${Question} label=${asked.button} isDangerous read=${() => ask(asked.form.elements, asked.button)}
+        action=${() => { run(asked.form, asked.button); }} onClose=${() => setAsked()}>${(question) => question}<//>`}
     <form aria-label=${label} onSubmit=${submit}>
       ${children}
       <div class="buttons">
         ${buttons.map((name, i) => html`
-          <button class=${styleOf(name, i)} value=${name} formnovalidate=${name === CANCEL} aria-disabled=${status.state === 'busy'}>${name}${ask && isDangerous(name) && ' …'}</button>`)}
+          <button key=${name} class=${styleOf(name, i)} value=${name} formnovalidate=${name === CANCEL} aria-disabled=${status.state === 'busy'}>${name}${ask && isDangerous(name) && ' …'}</button>`)}
         <span role="status" data-state=${status.state}>${status.message}</span>
       </div>
     </form>`;
@@ -133,37 +137,64 @@ export function Lazy({ summary, isOpen = false, children }) {
   return html`<details open=${open} onToggle=${(event) => setOpen(event.currentTarget.open)}><summary>${summary}</summary>${open && children}</details>`;
 }
 
-/** A modal dialog. Its child is a function that receives the function that closes it. */
-function Dialog({ label, onClose, children }) {
+/**
+ * A modal form that reads the server's present state when it opens. Until that has arrived, it can only be cancelled.
+ *
+ * @param read receives a signal that aborts when the dialog closes, and returns the state
+ * @param rereads whether to read the state again before the action, and to ask again if it has changed
+ * @param button the label of the button that acts, or a function of the state. If there is none, nothing can be done
+ * @param action receives the fields and the state. The dialog closes after it, unless it returns a message
+ * @param children the content, or a function of the state that returns it
+ */
+function Dialog({ label, title, read, rereads, button = label, action, isDangerous, isCancelFirst, onClose, children }) {
   const dialog = useRef();
-  useEffect(() => dialog.current.showModal(), []);
-  return html`<dialog ref=${dialog} aria-label=${label} onclose=${onClose}>${children(() => dialog.current?.close())}</dialog>`;
-}
-
-/** Asks the question in its children. Cancel comes first, so that the Enter key does no harm. */
-const Question = ({ label, action, isDangerous, onClose, children }) => html`
-  <${Dialog} ...${{ label, onClose }}>${(close) => html`
-    <${Form} label=${label} buttons=${[CANCEL, label]} dangerous=${isDangerous && label}
-      action=${async (_, button) => { if (button === label) await action(); close(); }}><div>${children}</div><//>`}<//>`;
-
-/** A button that asks the question in its children before it runs its action. */
-export function Confirm({ label, isDangerous, kind = 'link', ...question }) {
-  const [asks, setAsks] = useState(false);
+  const [closing] = useState(() => new AbortController());
+  const [{ state, error, isRead }, setResult] = useState({ isRead: !read });
+  const load = async () => {
+    const present = await read(closing.signal);
+    setResult({ state: present, isRead: true });
+    return present;
+  };
+  useEffect(() => {
+    dialog.current.showModal();
+    if (read) load().catch((failure) => setResult({ error: failure }));
+    return () => closing.abort();
+  }, []);
+  const given = (value) => (typeof value === 'function' ? value(state) : value);
+  const acts = isRead && given(button);
+  const answer = async (fields) => {
+    if (rereads && JSON.stringify(await load()) !== JSON.stringify(state)) throw new ApiError('This has changed meanwhile, so nothing was done. Read it again.');
+    closing.signal.throwIfAborted();
+    return (await action(fields, state)) || dialog.current?.close();
+  };
   return html`
-    <button type="button" class=${`${kind} ${isDangerous ? 'danger' : ''}`} onClick=${() => setAsks(true)}>${label} …</button>
-    ${asks && html`<${Question} ...${{ label, isDangerous }} ...${question} onClose=${() => setAsks(false)} />`}`;
+    <dialog ref=${dialog} aria-label=${label} onclose=${onClose}>
+      <${Form} label=${label} buttons=${(isCancelFirst ? [CANCEL, acts] : [acts, CANCEL]).filter(Boolean)} dangerous=${isDangerous && acts}
+        action=${answer} onCancel=${() => dialog.current.close()} keepsFields>
+        ${title && html`<h3>${title}</h3>`}
+        ${isRead ? given(children) : error ? html`<p class="lost" role="alert">${errorMessage(error)}</p>` : html`<p>Loading …</p>`}
+      <//>
+    </dialog>`;
 }
 
-/** A button that opens a form with its children. The form closes after its action, unless that returns a message. */
-export function Prompt({ label, button, action, isDangerous, kind = 'quiet', children }) {
+/** Asks the question in its children. Cancel comes first, so that the Enter key does no harm. The action receives the state. */
+const Question = ({ action, children, ...dialog }) => html`
+  <${Dialog} ...${dialog} isCancelFirst action=${async (_, state) => { await action(state); }}>
+    ${(state) => html`<div>${typeof children === 'function' ? children(state) : children}</div>`}<//>`;
+
+/** Returns a component for a button that opens a dialog. The dialog receives its other properties. */
+const opening = (Opened, usualKind) => function Opener({ kind = usualKind, ...dialog }) {
   const [isOpen, setOpen] = useState(false);
-  const answer = (close) => async (fields, pressed) => (pressed === button && await action(fields)) || close();
   return html`
-    <button type="button" class=${`${kind} ${isDangerous ? 'danger' : ''}`} onClick=${() => setOpen(true)}>${label} …</button>
-    ${isOpen && html`
-      <${Dialog} label=${label} onClose=${() => setOpen(false)}>${(close) => html`
-        <${Form} label=${label} buttons=${[button, CANCEL]} dangerous=${isDangerous && button} action=${answer(close)}><h3>${label}</h3>${children}<//>`}<//>`}`;
-}
+    <button type="button" class=${`${kind} ${dialog.isDangerous ? 'danger' : ''}`} onClick=${() => setOpen(true)}>${dialog.label} …</button>
+    ${isOpen && html`<${Opened} ...${dialog} onClose=${() => setOpen(false)} />`}`;
+};
+
+/** A button that asks the question in its children before it runs its action. See Question and Dialog. */
+export const Confirm = opening(Question, 'link');
+
+/** A button that opens a form with its children. See Dialog. */
+export const Prompt = opening((dialog) => html`<${Dialog} title=${dialog.label} ...${dialog} />`, 'quiet');
 
 /** A text, and a button that copies it. */
 export function Copyable({ label, text }) {
