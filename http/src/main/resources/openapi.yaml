@@ -143,6 +143,11 @@ paths:
           description: Asks all reachable nodes first. Adds `expired` and `retained` chunks to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
           allowEmptyValue: true
           schema: {type: string}
+        - name: usable
+          in: query
+          description: Adds the buckets for which the caller has only a key prefix or may only write, without their sizes and settings
+          allowEmptyValue: true
+          schema: {type: string}
         - name: ends
           in: query
           description: Adds `next`, a cursor from which there are no entries, and `retention` to idle domains
@@ -1149,6 +1154,16 @@ paths:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/caller:
+    get:
+      summary: Who the caller is, and what it may do
+      responses:
+        '200':
+          description: The token's `name`, the grants for each permission as `may`, and any `person`, `expires` and `no_access_keys`
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/sign-in:
     get:
       summary: Whether the console offers single sign-on
@@ -1162,6 +1177,11 @@ paths:
     post:
       summary: Begins or finishes the console's sign-in
       parameters:
+        - name: login
+          in: query
+          description: Makes the provider ask who signs in, even if it has a session
+          allowEmptyValue: true
+          schema: {type: string}
         - name: finish
           in: query
           description: The body is a form with the `attempt`, and the parameters of the provider's redirect

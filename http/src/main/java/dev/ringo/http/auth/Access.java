@@ -85,7 +85,8 @@ public record Access(Tokens tokens) {
 
   private CompletionStage<Boolean> confirmTokens(Call call) {
     return switch (call.route()) {
-      case HEALTH, NODES, METRICS -> tokens.confirm(MIN_WAIT).thenApply(any -> tokens.hasImage());
+      case HEALTH, NODES, METRICS, CALLER ->
+          tokens.confirm(MIN_WAIT).thenApply(any -> tokens.hasImage());
       case READY -> tokens.confirm(call.timeout(Timeouts::monitoring));
       default ->
           tokens.confirm(

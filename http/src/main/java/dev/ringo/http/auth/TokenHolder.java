@@ -96,13 +96,16 @@ record TokenHolder(
     for (Permission permission : Permission.values()) {
       grants.put(
           permission,
-          Stream.of(Permission.values())
-              .filter(it -> it.includes(permission))
-              .flatMap(it -> it.namesIn(token.rights()).stream())
-              .flatMap(it -> parser.apply(it).stream())
-              .toList());
+          storedGrants(token, permission).flatMap(it -> parser.apply(it).stream()).toList());
     }
     return grants;
+  }
+
+  /** Returns the grants of a permission and of those that include it, as the token stores them. */
+  static Stream<String> storedGrants(Token token, Permission permission) {
+    return Stream.of(Permission.values())
+        .filter(it -> it.includes(permission))
+        .flatMap(it -> it.namesIn(token.rights()).stream());
   }
 
   /** Whether no grant of an earlier state of the token has been removed or changed. */
@@ -124,6 +127,13 @@ record TokenHolder(
   long waitSeconds() {
     long now = System.nanoTime();
     return Math.max(requests.waitSeconds(now), bytes.waitSeconds(now));
+  }
+
+  /** Returns when the token or the session ends, whichever is first. */
+  Optional<Instant> expiry() {
+    Stream<Instant> ofToken =
+        Stream.of(token.expires()).filter(it -> it > 0).map(Instant::ofEpochSecond);
+    return Stream.concat(ofToken, session.map(Session::expiry).stream()).min(Instant::compareTo);
   }
 
   boolean isExpired() {

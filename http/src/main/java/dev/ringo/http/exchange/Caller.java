@@ -40,6 +40,11 @@ public interface Caller {
     return may(Permission.READ, Optional.of(name));
   }
 
+  /** Whether the caller may know that a bucket exists. Any permission for any key is enough. */
+  default boolean maySee(DomainName bucket) {
+    return mayAtSomeKey(Permission.READ, bucket) || mayAtSomeKey(Permission.APPEND, bucket);
+  }
+
   /** Returns the name of the token; an empty string while tokens are off. */
   default String name() {
     return "";

@@ -65,6 +65,7 @@ public enum Route {
   ERASURES("/mon/erasures", GET, HEAD),
   TOKENS("/mon/tokens", GET, HEAD, POST),
   TOKEN("/mon/tokens/<name>", POST, PUT, DELETE),
+  CALLER("/mon/caller", GET, HEAD),
   SIGN_IN("/mon/sign-in", GET, HEAD, POST),
   MEMBERS("/cluster/members", GET, HEAD),
   MEMBER("/cluster/members/<address>", GET, HEAD, PUT, DELETE),
@@ -266,7 +267,7 @@ public enum Route {
       case CODING -> ofName(call, Call.CODING, ADMIN);
       case COMPRESSION -> ofName(call, Call.COMPRESSION, ADMIN);
       case REPAIR -> ofName(call, Call.REPAIR, ADMIN);
-      case MIRRORS -> RequiredPermission.TOKEN;
+      case MIRRORS, CALLER -> RequiredPermission.TOKEN;
       case MIRROR -> ofName(call, Call.MIRROR, ADMIN);
       case PROMOTE -> ofName(call, Call.PROMOTE, ADMIN);
       case SUBSCRIPTIONS -> RequiredPermission.TOKEN;

@@ -8,6 +8,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.http.auth.Access;
 import dev.ringo.http.auth.AccessKeys;
+import dev.ringo.http.auth.CallerReply;
 import dev.ringo.http.auth.Roles;
 import dev.ringo.http.auth.TokenRequests;
 import dev.ringo.http.auth.Tokens;
@@ -265,6 +266,10 @@ final class RequestHandler implements PortHandler {
       case ERASURES -> erasures.list(call, context.clock()::now);
       case TOKENS, TOKEN -> tokens.of(call);
       case SUBSCRIPTIONS, SUBSCRIPTION -> subscriptions.of(call);
+      case CALLER ->
+          Operation.reply(
+              Replies.ok(CallerReply.of(call.caller(), access.tokens()))
+                  .addHeader(Replies.NO_STORE));
       case SIGN_IN -> signIn.of(call);
       case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> own.management().of(call);
       default -> monitoring.of(call);

@@ -18,6 +18,7 @@ public record DomainLine(
     long chunks,
     @JsonInclude(NON_DEFAULT) boolean table,
     @JsonInclude(NON_DEFAULT) boolean bucket,
+    @JsonInclude(NON_DEFAULT) boolean standby,
     Optional<Long> entries,
     Optional<Long> size,
     Optional<Long> stored,

@@ -14,6 +14,7 @@ import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
+import com.nimbusds.openid.connect.sdk.Prompt;
 import dev.ringo.http.auth.Roles;
 import dev.ringo.http.auth.Session;
 import dev.ringo.http.auth.WebIdentity;
@@ -79,7 +80,9 @@ public final class SignInRequests {
       return Operation.reply(
           ErrorCode.INVALID.reply("Single sign-on is off: see ringo.http.oidc.console.client-id."));
     } else if (!call.parameters().flag("finish")) {
-      return () -> answer(call, providers.workersOfFirst(), () -> begin(console.get()));
+      boolean asksForAccount = call.parameters().flag("login");
+      return () ->
+          answer(call, providers.workersOfFirst(), () -> begin(console.get(), asksForAccount));
     }
     return (Operation.OnBody)
         () ->
@@ -114,7 +117,12 @@ public final class SignInRequests {
     return code.reply(error.getMessage());
   }
 
-  private Object begin(OidcSettings.Client client) {
+  /**
+   * Returns the provider's URL and the sealed attempt.
+   *
+   * @param asksForAccount whether the provider is to ask who signs in, even if it has a session
+   */
+  private Object begin(OidcSettings.Client client, boolean asksForAccount) {
     State state = new State();
     Nonce nonce = new Nonce();
     CodeVerifier verifier = new CodeVerifier();
@@ -126,6 +134,7 @@ public final class SignInRequests {
             .endpointURI(providers.first().authorizationEndpoint())
             .state(state)
             .nonce(nonce)
+            .prompt(asksForAccount ? new Prompt(Prompt.Type.LOGIN) : null)
             .codeChallenge(verifier, CodeChallengeMethod.S256)
             .build()
             .toURI();

@@ -1,5 +1,8 @@
 // Requests to the gateway. Names and keys are bytes, percent-encoded in paths.
 
+import * as rights from './rights.js';
+import * as session from './session.js';
+
 const TIMEOUT_MS = 5000;
 export const READ_TIMEOUT_MS = 15000;
 export const WRITE_TIMEOUT_MS = 65000;
@@ -50,22 +53,6 @@ async function parseError(response) {
   }
 }
 
-/** The sessionStorage key of the token, which lasts as long as the tab. */
-const TOKEN = 'ringo-token';
-const PERSON = 'ringo-person';
-
-let onUnauthorized = () => {};
-
-/** Registers a callback that receives the error message when the gateway requires a new token. */
-export const whenUnauthorized = (call) => { onUnauthorized = call; };
-
-export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
-
-/** Returns the name and role of a person who has signed in through the identity provider. */
-export const person = () => sessionStorage.getItem(PERSON);
-
-export const signOut = () => [TOKEN, PERSON].forEach((key) => sessionStorage.removeItem(key));
-
 /**
  * Like fetch, which cannot report the progress of an upload.
  *
@@ -95,7 +82,7 @@ export async function send(path, { onProgress, signal, ...options } = {}, timeou
     timer = setTimeout(() => abort.abort(), timeoutMs);
   };
   restartTimer();
-  const token = sessionStorage.getItem(TOKEN);
+  const token = session.token();
   const headers = { ...(token && { Authorization: `Bearer ${token}` }), ...options.headers };
   const request = { cache: 'no-store', ...options, headers, signal: abort.signal };
   try {
@@ -103,11 +90,7 @@ export async function send(path, { onProgress, signal, ...options } = {}, timeou
     if (!response.ok) {
       const error = await parseError(response);
       error.status = response.status;
-      // Ignore sign-in attempts, and requests made with a previous token.
-      if (response.status === 401 && !options.headers?.Authorization && token === sessionStorage.getItem(TOKEN)) {
-        signOut();
-        onUnauthorized(error.message);
-      }
+      if (response.status === 401) session.refused(error.message);
       throw error;
     }
     return response;
@@ -119,15 +102,19 @@ export async function send(path, { onProgress, signal, ...options } = {}, timeou
 const json = async (path, timeoutMs) => (await send(path, {}, timeoutMs)).json();
 
 /** Keeps a token if the gateway accepts it. */
-export async function signIn(token, name = '') {
+export async function signIn(token) {
   if (!/^[!-~]+$/.test(token)) throw new ApiError('A token contains only ASCII characters and no spaces.');
-  await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } }, READ_TIMEOUT_MS);
-  sessionStorage.setItem(TOKEN, token);
-  sessionStorage.setItem(PERSON, name);
+  await send('/mon/caller', { headers: { Authorization: `Bearer ${token}` } }, READ_TIMEOUT_MS);
+  session.keep(token);
 }
 
+export const isSignedIn = () => Boolean(rights.caller().name);
+export const person = () => rights.caller().person;
+
+export const caller = () => json('/mon/caller', READ_TIMEOUT_MS);
+
 export const signInOffer = () => json('/mon/sign-in');
-export const beginSignIn = async () => (await send('/mon/sign-in', { method: 'POST' }, WRITE_TIMEOUT_MS)).json();
+export const beginSignIn = async (asksForAccount) => (await send(`/mon/sign-in${asksForAccount ? '?login' : ''}`, { method: 'POST' }, WRITE_TIMEOUT_MS)).json();
 export const finishSignIn = async (form) => (await send('/mon/sign-in?finish', { method: 'POST', body: form }, WRITE_TIMEOUT_MS)).json();
 
 export const health = () => json('/mon/ring/health?timeout=2000');
@@ -173,7 +160,7 @@ async function itemsOf(response, limit = Infinity, { allowsIncomplete } = {}) {
 
 /** Returns the first domains that match a search, and the number of all matches. */
 export async function domains({ find, node, order, limit }) {
-  const query = ['size', `limit=${limit}`, find && `contains=${encode(find)}`, node && `node=${encode(node)}`, order !== 'name' && `order=${order}`];
+  const query = ['size', 'usable', `limit=${limit}`, find && `contains=${encode(find)}`, node && `node=${encode(node)}`, order !== 'name' && `order=${order}`];
   const { items, matches, isComplete } = await itemsOf(await send(`/mon/data?${query.filter(Boolean).join('&')}`, {}, 15000));
   if (!isComplete) throw new ApiError('The list of domains was truncated.');
   return { items, matches };
@@ -186,7 +173,7 @@ export async function totalData() {
   return { count: items.length, size: items.reduce((sum, { size = 0 }) => sum + size, 0), isComplete: items.every(({ size }) => size !== undefined) };
 }
 
-export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`, {}, 15000))).items[0];
+export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&usable&name=${path}`, {}, 15000))).items[0];
 
 export const tokens = async () => (await itemsOf(await send('/mon/tokens', {}, READ_TIMEOUT_MS))).items;
 

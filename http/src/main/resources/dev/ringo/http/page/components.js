@@ -146,7 +146,7 @@ export function Lazy({ summary, isOpen = false, children }) {
  * @param action receives the fields and the state. The dialog closes after it, unless it returns a message
  * @param children the content, or a function of the state that returns it
  */
-function Dialog({ label, title, read, rereads, button = label, action, isDangerous, isCancelFirst, onClose, children }) {
+export function Dialog({ label, title, read, rereads, button = label, action, isDangerous, isCancelFirst, onClose, children }) {
   const dialog = useRef();
   const [closing] = useState(() => new AbortController());
   const [{ state, error, isRead }, setResult] = useState({ isRead: !read });

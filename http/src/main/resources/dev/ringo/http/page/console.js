@@ -1,7 +1,7 @@
 // The console's entry point. It shows the cluster as seen by the node that serves it.
 
 import * as api from './api.js';
-import { AccessKeys } from './access.js';
+import { AccessKeys, Identity } from './access.js';
 import { Bucket } from './bucket.js';
 import { Domain } from './domain.js';
 import { Domains } from './domains.js';
@@ -13,15 +13,18 @@ import { Overview } from './overview.js';
 import { usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
+import { administersCluster, caller, setCaller } from './rights.js';
+import * as session from './session.js';
 import { SignIn, isReturning } from './sign-in.js';
-import { Uploads, clearUploads } from './upload.js';
+import { Uploads } from './upload.js';
 
-/** Reads the URL fragment `#PAGE/DOMAIN/KEY`. The page of data has no name. The URL is untrusted input. */
+/** Reads the URL fragment `#PAGE/DOMAIN/KEY`. The page of data has no name, and reads any query itself. The URL is untrusted input. */
 function useRoute() {
   const read = () => {
-    const [page, ...names] = (location.hash.slice(1) || 'cluster').split('/');
+    const [place] = location.hash.slice(1).split('?');
+    const [page, ...names] = (place || 'cluster').split('/');
     const [path, target] = names.filter(api.isSegment);
-    return { page, path, target, isFolder: /%2F\/$/i.test(location.hash) };
+    return { page, path, target, isFolder: /%2F\/$/i.test(place) };
   };
   const [route, setRoute] = useState(read);
   useEffect(() => {
@@ -54,7 +57,7 @@ function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode
   if (opened) return html`<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
   return html`
     ${path && html`
-      <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${api.isSignedIn() && ', or your token may not read it'}.</p>`}
+      <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${caller().name && ', or your token may not read it'}.</p>`}
     <${Domains} key=${node} ...${{ health, node, onAnyNode }} />`;
 }
 
@@ -80,27 +83,36 @@ function Page({ route }) {
 
 const Pages = ({ page }) => html`
   <nav aria-label="Pages">
-    ${[['#cluster', 'Cluster', ['cluster']], ['#/', 'Data', ['', 'settings']], ['#access', 'Access keys', ['access']]].map(([href, title, pages]) => html`
+    ${[['#cluster', 'Cluster', ['cluster']], ['#/', 'Data', ['', 'settings']], administersCluster() && ['#access', 'Access keys', ['access']]].filter(Boolean).map(([href, title, pages]) => html`
       <a href=${href} aria-current=${pages.includes(page) && 'page'}>${title}</a>`)}
   </nav>`;
 
-function Console() {
+const Header = ({ children }) => html`
+  <header><img src="/page/icon.svg" alt="" width="24" height="24" /> <b>Ringo</b> <span class="dim wide">${location.host}</span>${children}</header>`;
+
+/** Asks who is signed in. It keeps asking, because an administrator can change a token's permissions. */
+async function identify() {
+  setCaller(await api.caller());
+  session.begin();
+}
+
+function SignedIn({ onRefused }) {
   const route = useRoute();
-  const [reason, setReason] = useState(isReturning ? 'You can also use a token.' : '');
-  useEffect(() => api.whenUnauthorized(setReason), []);
-  const signOut = () => {
-    clearUploads();
-    api.signOut();
-    setReason('You are signed out.');
-  };
+  const { at, error } = usePoll(identify, 10000);
+  useEffect(() => { if (error?.status === 401) onRefused(error.message); }, [error]);
   return html`
-    <header>
-      <img src="/page/icon.svg" alt="" width="24" height="24" /> <b>Ringo</b> <span class="dim wide">${location.host}</span>
-      ${!reason && html`<${Pages} page=${route.page} />`}
-      ${!reason && api.person() && html`<bdi class="dim wide person">${api.person()}</bdi>`}
-      ${!reason && api.isSignedIn() && html`<button type="button" class="link" onClick=${signOut}>Sign out</button>`}
-    </header>
-    ${reason ? html`<${SignIn} reason=${reason} onDone=${() => setReason('')} />` : html`<${Page} route=${route} />`}`;
+    <${Header}>
+      ${at && html`<${Pages} page=${route.page} />`}
+      ${at && caller().name && html`<${Identity} />`}
+      ${session.token() && html`<button type="button" class="link" onClick=${() => session.end('You are signed out.')}>Sign out</button>`}
+    <//>
+    ${at ? html`<${Page} route=${route} />`
+      : html`<main>${error && error.status !== 401 ? html`<${ConnectionAlert} error=${error} />` : html`<p role="status">Loading …</p>`}</main>`}`;
+}
+
+function Console() {
+  const [reason, setReason] = useState(isReturning ? 'You can also use a token.' : session.whyEnded);
+  return reason ? html`<${Header} /><${SignIn} reason=${reason} onDone=${() => setReason('')} />` : html`<${SignedIn} onRefused=${setReason} />`;
 }
 
 render(html`<${Console} />`, document.body);

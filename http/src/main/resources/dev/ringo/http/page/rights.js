@@ -8,7 +8,8 @@
  * @property {string} [name] the token's name; missing while tokens are off
  * @property {string} [person] the name of whoever has temporary credentials of that token
  * @property {string} [expires]
- * @property {Record<Permission, string[]>} may percent-encoded grants: NAME, NAME* or BUCKET/PREFIX*
+ * @property {Record<Permission, string[]>} granted the token's percent-encoded grants: NAME, NAME* or BUCKET/PREFIX*
+ * @property {Record<Permission, string[]>} may the same, with those of the permissions that include each
  * @property {string} [no_access_keys] why a new token would get no S3 access key
  */
 
@@ -33,8 +34,10 @@ const ACTIONS = {
 
 /** @typedef {keyof typeof ACTIONS} Action */
 
+const NOTHING = { read: [], append: [], write: [], purge: [], admin: [] };
+
 /** @type {Caller} */
-let current = { may: { read: ['*'], append: ['*'], write: ['*'], purge: ['*'], admin: ['*'] } };
+let current = { granted: NOTHING, may: NOTHING };
 
 /** Returns who is signed in. No page is shown before that is known. */
 export const caller = () => current;

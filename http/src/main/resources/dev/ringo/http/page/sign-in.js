@@ -3,6 +3,7 @@
 import * as api from './api.js';
 import { Field, Form, errorMessage, useRequest } from './components.js';
 import { html, useEffect, useState } from './preact.js';
+import * as session from './session.js';
 
 /** The sessionStorage key of a sign-in that this tab has begun, and of the page that it was on. */
 const PENDING = 'ringo-sign-in';
@@ -17,7 +18,7 @@ if (isReturning) {
 }
 
 async function begin() {
-  const { url, attempt } = await api.beginSignIn();
+  const { url, attempt } = await api.beginSignIn(session.asksForAccount());
   sessionStorage.setItem(PENDING, JSON.stringify({ attempt, hash: location.hash }));
   location.assign(url);
 }
@@ -28,13 +29,16 @@ async function finish() {
   const form = redirect;
   redirect = new URLSearchParams();
   form.set('attempt', pending.attempt);
+  // If no role trusts this account, the next attempt must be able to choose another.
+  session.setAsksForAccount(true);
   return api.finishSignIn(form);
 }
 
 function Provider({ offer, onDone }) {
   const { value: person, error } = useRequest(finish);
-  const assume = async ({ role, token }) => {
-    await api.signIn(token, `${person.name} (role ${role})`);
+  const assume = async ({ token }) => {
+    await api.signIn(token);
+    session.setAsksForAccount(false);
     onDone();
   };
   const [failure, setFailure] = useState();

@@ -35,6 +35,8 @@ import java.util.function.Function;
  * line has the number of domains.
  *
  * @param only the one name to list; empty for all
+ * @param withUsable whether to add the buckets that the caller may use but not read as a whole.
+ *     Their lines have no sizes and no settings
  * @param confirmed whether the list is to be confirmed with the other nodes
  */
 record DomainList(
@@ -44,6 +46,7 @@ record DomainList(
     Optional<DomainSearch> search,
     boolean withSizes,
     boolean withEnds,
+    boolean withUsable,
     Catalog catalog,
     FootprintReports footprints,
     Function<DomainName, Optional<Long>> requestCounts,
@@ -102,7 +105,11 @@ record DomainList(
 
   private CompletionStage<Sizes> sizes(Optional<DomainName> after, List<CatalogEntry> domains) {
     List<DomainName> shown =
-        domains.stream().filter(this::isShown).map(CatalogEntry::domain).toList();
+        domains.stream()
+            .filter(this::isShown)
+            .filter(this::isReadable)
+            .map(CatalogEntry::domain)
+            .toList();
     return withSizes && search.filter(DomainSearch::isDecided).isEmpty() && !shown.isEmpty()
         ? client
             .sizes(after, domains.get(domains.size() - 1).domain(), timeout)
@@ -112,7 +119,8 @@ record DomainList(
 
   private CompletionStage<Map<DomainName, DomainEnd>> ends(List<CatalogEntry> domains) {
     return withEnds
-        ? client.ends(domains.stream().filter(this::isShown).toList(), timeout)
+        ? client.ends(
+            domains.stream().filter(this::isShown).filter(this::isReadable).toList(), timeout)
         : CompletableFuture.completedFuture(Map.of());
   }
 
@@ -139,7 +147,8 @@ record DomainList(
                 domain ->
                     lineOf(
                         domain,
-                        Optional.ofNullable(sizes.logical().get(domain.domain())),
+                        Optional.ofNullable(sizes.logical().get(domain.domain()))
+                            .filter(any -> isReadable(domain)),
                         Optional.ofNullable(sizes.stored().get(domain.domain())),
                         Optional.ofNullable(ends.get(domain.domain()))))
             .toList();
@@ -158,8 +167,17 @@ record DomainList(
 
   private boolean isShown(CatalogEntry domain) {
     return Route.systemTablePath(domain.domain()).isEmpty()
-        && caller.mayRead(domain.visibleName())
+        && (isReadable(domain)
+            || (withUsable && isBucket(domain) && caller.maySee(domain.visibleName())))
         && search.map(it -> it.matches(domain)).orElse(true);
+  }
+
+  private boolean isReadable(CatalogEntry domain) {
+    return caller.mayRead(domain.visibleName());
+  }
+
+  private static boolean isBucket(CatalogEntry domain) {
+    return !domain.table() && domain.bucket();
   }
 
   private DomainLine lineOf(
@@ -168,8 +186,8 @@ record DomainList(
       Optional<DomainFootprint> footprint,
       Optional<DomainEnd> end) {
     RetentionPolicy current = catalog.policy(domain.domain());
-    Optional<RetentionPolicy> expiring =
-        Optional.of(current).filter(it -> confirmed && it.first() > 0);
+    Optional<RetentionPolicy> settings = Optional.of(current).filter(any -> isReadable(domain));
+    Optional<RetentionPolicy> expiring = settings.filter(it -> confirmed && it.first() > 0);
     return new DomainLine(
         domain.visibleName().toString(),
         PercentEncoding.encode(domain.visibleName().bytes()),
@@ -180,12 +198,13 @@ record DomainList(
         domain.noindex(),
         domain.chunks(),
         domain.table(),
-        !domain.table() && domain.bucket(),
+        isBucket(domain),
+        current.isStandby(),
         size.map(DomainSize::entries),
         size.map(DomainSize::bytes),
         footprint.filter(any -> size.isPresent()).map(DomainFootprint::storedBytes),
-        current.bucket().quota().stream().boxed().findAny(),
-        current.bucket().defaultTtl().map(Duration::toSeconds),
+        settings.flatMap(it -> it.bucket().quota().stream().boxed().findAny()),
+        settings.flatMap(it -> it.bucket().defaultTtl()).map(Duration::toSeconds),
         size.flatMap(any -> requestCounts.apply(domain.domain())),
         end.map(it -> it.next().toString()),
         end.map(it -> RetentionRequests.fieldsOf(it.retention())),

@@ -107,6 +107,7 @@ public final class DomainRequests {
               DomainSearch.of(call.parameters(), context.catalog().chunkCounts()),
               withSizes,
               withEnds,
+              call.parameters().flag("usable"),
               context.catalog(),
               context.footprints(),
               requestCounts,

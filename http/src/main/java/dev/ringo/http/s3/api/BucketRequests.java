@@ -9,7 +9,6 @@ import akka.stream.javadsl.Sink;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.PercentEncoding;
-import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.MalformedXmlException;
@@ -52,7 +51,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
         .list(after.map(DomainName::of))
         .filter(bucket -> isAddressable(bucket.name().baseName()))
         .filter(bucket -> bucket.name().toString().startsWith(prefix))
-        .filter(bucket -> maySee(request, bucket.name().baseName()))
+        .filter(bucket -> request.caller().maySee(bucket.name().baseName()))
         .take(max + 1L)
         .runWith(Sink.seq(), context.materializer())
         .thenApply(found -> listing(request, found, max));
@@ -180,17 +179,12 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
                     XmlWriter.document("LocationConstraint").text(bucket.region().orElse(""))));
   }
 
+  /** Any permission is enough, as clients that only write also check that their bucket exists. */
   private CompletionStage<Bucket> findVisible(S3Request request) {
-    if (!maySee(request, request.domain())) {
+    if (!request.caller().maySee(request.domain())) {
       throw S3Error.ACCESS_DENIED.exception("The access key has no permission for this bucket.");
     }
     return store.buckets().find(request.domain());
-  }
-
-  /** Any permission is enough, as clients that only write also check that their bucket exists. */
-  private static boolean maySee(S3Request request, DomainName name) {
-    return request.caller().mayAtSomeKey(Permission.READ, name)
-        || request.caller().mayAtSomeKey(Permission.APPEND, name);
   }
 
   CompletionStage<HttpResponse> delete(S3Request request, Bucket bucket) {
