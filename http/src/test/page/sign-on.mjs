@@ -12,7 +12,7 @@ import Provider from 'oidc-provider';
 import { Cluster, freePorts } from './cluster.mjs';
 import { DESK, TIMEOUT_MS, browser, isAccessible } from './support.mjs';
 
-const GROUPS = { ada: ['photos'], bob: ['photos', 'salaries'], eve: [] };
+const GROUPS = { ada: ['photos'], bob: ['photos', 'salaries'], eve: [], kim: ['operators'] };
 
 /** Takes only the endpoint, the role and the file of the JWT, from the environment. */
 const WORKLOAD = `
@@ -67,6 +67,9 @@ test('people and workloads get the roles of their groups', async (t) => {
     await cluster.command('token', 'trust', name, '--issuer', issuer, '--audience', 'ringo', '--claim', `groups=${name}`);
   }
 
+  await cluster.command('token', 'create', 'operators', '--admin', '*');
+  await cluster.command('token', 'trust', 'operators', '--issuer', issuer, '--audience', 'ringo', '--claim', 'groups=operators');
+
   const visit = async (path) => {
     const context = await browser.newContext(DESK);
     t.after(() => context.close());
@@ -77,8 +80,8 @@ test('people and workloads get the roles of their groups', async (t) => {
     await page.goto(url + path);
     return page;
   };
-  const signIn = async (name) => {
-    const page = await visit('/#/');
+  const signIn = async (name, opened) => {
+    const page = opened ?? await visit('/#/');
     await page.getByRole('button', { name: 'Use single sign-on' }).click();
     await page.locator('[name=login]').fill(name);
     await page.locator('[name=password]').fill('any');
@@ -91,7 +94,16 @@ test('people and workloads get the roles of their groups', async (t) => {
     return page.locator('.domains tbody a').allTextContents();
   };
 
-  await (await signIn('eve')).getByText('No role trusts eve').waitFor();
+  // The provider remembers each account, and must still ask for another after a refusal and after signing out.
+  const shared = await signIn('eve');
+  await shared.getByText('No role trusts eve').waitFor();
+  await (await signIn('ada', shared)).getByText('ada (role photos) read photos; write photos').waitFor();
+  await shared.getByRole('button', { name: 'Sign out' }).click();
+  await (await signIn('kim', shared)).getByText('kim (role operators) administrator').waitFor();
+  await shared.getByRole('link', { name: 'Access keys' }).click();
+  await shared.getByText('you cannot create or revoke keys').waitFor();
+  assert.deepEqual(await shared.getByRole('main').getByRole('button').allTextContents(), []);
+
   await (await visit('/?code=stolen&state=forged')).getByText('was not begun in this tab').waitFor();
 
   const bob = await signIn('bob');

@@ -61,6 +61,34 @@ export async function nodeWithTokens() {
   return { url: secured.nodes[0].url, admin: await secured.token() };
 }
 
+/** Returns a blank page for the node with tokens, and requests as its administrator. The test fails if the page throws. */
+export async function withTokens(t) {
+  const { url: origin, admin } = await nodeWithTokens();
+  const send = async (method, path, token, body) => {
+    const reply = await fetch(origin + path, { method, body, headers: { Authorization: `Bearer ${token}`, 'Ringo-Command': 's3' } });
+    assert.ok(reply.ok, `${path}: ${reply.status}`);
+    return reply;
+  };
+  const ask = async (method, path, token = admin) => (await send(method, path, token)).json();
+  const page = await newPage(t, DESK, origin);
+  page.mayFail = true; // Chromium writes each 401 to the console.
+  const thrown = [];
+  page.on('pageerror', (error) => thrown.push(String(error)));
+  t.after(() => assert.deepEqual(thrown, []));
+  return {
+    url: origin,
+    admin,
+    page,
+    ask,
+    s3: (method, path, body) => send(method, `/mon/s3/${path}`, admin, body),
+    create: async (name, rights) => (await ask('POST', `/mon/tokens/${name}?${rights}`)).token,
+    signIn: async (token) => {
+      await page.getByLabel('Token').fill(token);
+      await page.getByRole('button', { name: 'Sign in' }).click();
+    },
+  };
+}
+
 export async function post(to, path, body) {
   const reply = await fetch(to + path, { method: 'POST', body });
   const [status] = await reply.json();
