@@ -125,7 +125,7 @@ test('the key form refuses mistakes, a new secret comes into view, and expired k
 
 test('the key form says beforehand that there is no master key', async (t) => {
   const { url, admin, ask, page, signIn } = await withTokens(t);
-  // The shared node has a master key. CallerTest checks the reply of one that has none.
+  // The shared node has a master key. TokensTest checks the reply of one that has none.
   const json = { ...await ask('GET', '/mon/caller'), no_access_keys: 'This node has no master key.' };
   await page.route('**/mon/caller', (route) => (route.request().headers().authorization ? route.fulfill({ json }) : route.continue()));
   await page.goto(`${url}/#access`);

@@ -160,10 +160,12 @@ export function Dialog({ label, title, read, rereads, button = label, action, is
     if (read) load().catch((failure) => setResult({ error: failure }));
     return () => closing.abort();
   }, []);
+  useEffect(() => { if (read && !isCancelFirst) dialog.current.querySelector('input, select, textarea')?.focus(); }, [isRead]);
   const given = (value) => (typeof value === 'function' ? value(state) : value);
   const acts = isRead && given(button);
   const answer = async (fields) => {
-    if (rereads && JSON.stringify(await load()) !== JSON.stringify(state)) throw new ApiError('This has changed meanwhile, so nothing was done. Read it again.');
+    const present = rereads && await load().catch((failure) => { throw new ApiError(`Nothing was done. ${errorMessage(failure)}`); });
+    if (rereads && JSON.stringify(present) !== JSON.stringify(state)) throw new ApiError('This has changed meanwhile, so nothing was done. Read it again.');
     closing.signal.throwIfAborted();
     return (await action(fields, state)) || dialog.current?.close();
   };

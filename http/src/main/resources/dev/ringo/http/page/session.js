@@ -30,18 +30,22 @@ export function begin() {
   if (phase === 'waiting') phase = 'begun';
 }
 
+function discardPage() {
+  phase = 'ended';
+  own = null;
+  // The node may not answer at once, and the URL names the last bucket and key.
+  document.body.hidden = true;
+  history.replaceState(null, '', '/');
+  location.reload();
+}
+
 /** @param {string} reason is shown with the next sign-in */
 export function end(reason) {
   if (phase === 'ended') return;
-  phase = 'ended';
-  own = null;
   sessionStorage.removeItem(TOKEN);
   sessionStorage.setItem(ENDED, reason);
   setAsksForAccount(true);
-  // The node may not answer at once, and the URL names the last bucket and key.
-  document.body.replaceChildren();
-  history.replaceState(null, '', '/');
-  location.reload();
+  discardPage();
 }
 
 /**
@@ -66,10 +70,5 @@ addEventListener('beforeunload', (event) => phase === 'ended' && event.stopImmed
 
 // Back can restore a page from memory, whose session may have ended in a later page of this tab.
 addEventListener('pageshow', (event) => {
-  if (event.persisted && own !== sessionStorage.getItem(TOKEN)) {
-    phase = 'ended';
-    own = null;
-    document.body.replaceChildren();
-    location.reload();
-  }
+  if (event.persisted && own !== sessionStorage.getItem(TOKEN)) discardPage();
 });

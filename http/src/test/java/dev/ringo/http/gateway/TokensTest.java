@@ -15,6 +15,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.http.auth.Access;
@@ -99,6 +100,41 @@ final class TokensTest {
   void theFirstTokenIsAnAdministrators() {
     assertThat(admin).startsWith("admin.");
     assertThat(asAdmin("POST", "/mon/data/made-by-admin?create").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aCallerLearnsItsNameAndWhatEachPermissionCovers() throws IOException {
+    String secret =
+        create("introspective", "read=a%2Fb,logs*&purge=shared/app/*&admin=own&expires=1d");
+    JsonNode caller = new ObjectMapper().readTree(send(secret, "GET", "/mon/caller", "").text());
+    assertThat(caller.fieldNames())
+        .toIterable()
+        .containsExactly("name", "expires", "granted", "may", "no_access_keys");
+    assertThat(caller.get("name").asText()).isEqualTo("introspective");
+    assertThat(caller.at("/granted/write")).isEmpty();
+    assertThat(caller.at("/may/read")).hasToString("[\"a%2Fb\",\"logs*\",\"own\"]");
+    assertThat(caller.at("/may/append")).hasToString("[\"shared/app/*\",\"own\"]");
+    assertThat(caller.at("/may/admin")).hasToString("[\"own\"]");
+    assertThat(caller.get("no_access_keys").asText()).contains("no master key");
+  }
+
+  @Test
+  void theBucketOfAKeyPrefixIsListedOnRequestAndWithoutItsSizes() {
+    for (String bucket : List.of("divided", "closed")) {
+      String token = "Authorization: Bearer " + admin;
+      assertThat(node.send("PUT", "/mon/s3/" + bucket, "", token, "Ringo-Command: s3").status())
+          .isEqualTo(200);
+    }
+    assertThat(asAdmin("POST", "/mon/retention/divided?quota=1000000").status()).isEqualTo(200);
+    node.eventually(
+        () ->
+            assertThat(asAdmin("GET", "/mon/data?size&name=divided").text())
+                .contains("\"size\"", "quota"));
+    String secret = create("tenant", "read=divided/app/*");
+    assertThat(send(secret, "GET", "/mon/data?size", "").text()).doesNotContain("divided");
+    assertThat(send(secret, "GET", "/mon/data?size&ends&confirmed&usable", "").text())
+        .contains("\"divided\"")
+        .doesNotContain("closed", "size", "entries", "stored", "quota", "next", "requests");
   }
 
   @Test
@@ -257,6 +293,8 @@ final class TokensTest {
         send(mirror, "GET", "/mon/mirror/original/settings?creation=" + creation, "").text();
     assertThat(send(mirror, "POST", "/mon/mirror/copy/settings?creation=1", settings).status())
         .isEqualTo(200);
+    assertThat(send(mirror, "GET", "/mon/data?name=copy", "").text()).contains("\"standby\":true");
+    assertThat(send(mirror, "GET", "/mon/data?name=original", "").text()).doesNotContain("standby");
     String monitor = create("monitor", "");
     assertThat(send(monitor, "GET", "/metrics", "").text())
         .contains("ringo_standby_domains 1.0", "ringo_standby_lag_seconds +Inf");
