@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 record BucketRequests(GatewayContext context, ObjectStore store) {
 
   private static final int MAX_BUCKETS = 10_000;
+  private static final String IF_NONE_MATCH = "if-none-match";
   private static final String DEFAULT_REGION = "us-east-1";
   private static final Pattern REGION = Pattern.compile("[-\\w.]{1,64}");
 
@@ -80,6 +81,9 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
 
   CompletionStage<HttpResponse> create(S3Request request) {
     AclRequests.check(request, BucketRules.NONE);
+    if (!request.header(IF_NONE_MATCH).orElse("*").equals("*")) {
+      throw Arguments.invalid("The only condition on a new bucket is If-None-Match: *.");
+    }
     return request
         .body()
         .document(
@@ -99,7 +103,10 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
             });
   }
 
-  /** Succeeds for an existing bucket that has the rules, as clients create before they write. */
+  /**
+   * Succeeds for an existing bucket that has the rules, as clients create before they write. With
+   * {@code If-None-Match: *}, only the request that creates the bucket succeeds.
+   */
   private CompletionStage<Void> createIfAbsent(S3Request request, List<PolicyChange> rules) {
     if (Bucket.isName(request.bucket())) {
       return store
@@ -125,7 +132,10 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
         .find(request.domain())
         .thenAccept(
             bucket -> {
-              if (!bucket.policy().with(rules).equals(bucket.policy())) {
+              if (request.header(IF_NONE_MATCH).isPresent()) {
+                throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception(
+                    "A bucket or domain with this name already exists.");
+              } else if (!bucket.policy().with(rules).equals(bucket.policy())) {
                 throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception(
                     "The bucket exists with another configuration.");
               }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The supported operations, each with the permission that it needs and the options that it has. */
 enum S3Route {
   LIST_BUCKETS(service("GET")),
-  CREATE_BUCKET(ADMIN, bucket("PUT")),
+  CREATE_BUCKET(ADMIN, bucket("PUT").with("if-none-match")),
   HEAD_BUCKET(bucket("HEAD")),
   DELETE_BUCKET(ADMIN, bucket("DELETE")),
   GET_BUCKET_LOCATION(bucket("GET", "location")),
