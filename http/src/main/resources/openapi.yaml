@@ -1132,7 +1132,8 @@ paths:
         much slower than those of their peers. `s3_port` is this node's configured S3 port, unless that is off.
         With standbys, `standby` has the number of these `domains`, the `slowest`, its `lag_seconds` unless none was ever
         level, the numbers of `incomplete` standbys, which never were, and of `stopped` mirrors, and up to 20 `problems`
-        with `domain` and `reason`. `in_memory` names the nodes that keep their replicas in memory.
+        with `domain` and `reason`. It has a `warning` if one has not been level in the last five minutes.
+        `in_memory` names the nodes that keep their replicas in memory.
         `unfinished_restores` has up to 20 restores that have not ended, each with its `domain`, the time of its `backup`,
         and the command to `abandon` it.
       parameters:

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 final class StandbyReplies {
   private static final int MAX_NAMED = 20;
 
+  /** The alert RingoStandbyLags has the same limit. */
+  private static final Duration MAX_LAG = Duration.ofMinutes(5);
+
   /** Ranks a standby that has never been level last, so that it hides no other's lag. */
   private static final Duration UNKNOWN = Duration.ofSeconds(Long.MIN_VALUE);
 
@@ -42,8 +45,24 @@ final class StandbyReplies {
                 slowest.flatMap(StandbyLag.State::lag).map(lag -> lag.toMillis() / 1000.0),
                 standbys.stream().filter(it -> it.lag().isEmpty()).count(),
                 all.stream().filter(it -> it.problem().isPresent()).count(),
-                problems.stream().limit(MAX_NAMED).toList()))
+                problems.stream().limit(MAX_NAMED).toList(),
+                warningOn(standbys)))
         .filter(any -> !all.isEmpty());
+  }
+
+  /** A mirror that has died reports no problem, so only the lag reveals it. */
+  private static Optional<String> warningOn(List<StandbyLag.State> standbys) {
+    long behind =
+        standbys.stream()
+            .filter(it -> it.lag().map(lag -> lag.compareTo(MAX_LAG) > 0).orElse(true))
+            .count();
+    String text =
+        "%s not been level with the source in the last %s minutes. Check that the mirror runs, and reaches both sites.";
+    return behind == 0
+        ? Optional.empty()
+        : Optional.of(
+            text.formatted(
+                behind == 1 ? "1 standby has" : behind + " standbys have", MAX_LAG.toMinutes()));
   }
 
   static Stream<MetricSnapshot> metrics(Optional<HealthReply.Standby> standby) {

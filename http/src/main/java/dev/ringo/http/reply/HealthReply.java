@@ -125,6 +125,7 @@ public record HealthReply(
    * @param lagSeconds its lag; empty if no standby has ever been level with its source
    * @param incomplete the number of standbys that have never been level
    * @param stopped the number of domains whose mirror has stopped, of which some are named
+   * @param warning why a failover would now lose more than the last minutes, in sentences
    */
   public record Standby(
       long domains,
@@ -132,7 +133,8 @@ public record HealthReply(
       Optional<Double> lagSeconds,
       long incomplete,
       long stopped,
-      List<MirrorProblem> problems) {}
+      List<MirrorProblem> problems,
+      Optional<String> warning) {}
 
   public record MirrorProblem(String domain, String reason) {}
 }

@@ -21,6 +21,20 @@ final class StandbyRepliesTest {
         DomainName.of(name), true, lagSeconds.map(Duration::ofSeconds), Optional.empty());
   }
 
+  private static Optional<String> warningOn(StandbyLag.State... standbys) {
+    return StandbyReplies.of(List.of(standbys), Caller.UNRESTRICTED).orElseThrow().warning();
+  }
+
+  @Test
+  void aStandbyThatWasNotLevelForFiveMinutesGetsAWarning() {
+    StandbyLag.State level = standby("level", Optional.of(300));
+    StandbyLag.State late = standby("late", Optional.of(301));
+    assertThat(warningOn(level)).isEmpty();
+    assertThat(warningOn(level, late).orElseThrow()).startsWith("1 standby has not been level");
+    assertThat(warningOn(level, late, standby("new", Optional.empty())).orElseThrow())
+        .startsWith("2 standbys have not been level");
+  }
+
   @Test
   void aStandbyThatWasNeverLevelHidesNoLag() {
     Optional<HealthReply.Standby> reply =

@@ -89,6 +89,7 @@ public final class ProgressLines {
     if (standby.incomplete() > 0 && standby.lagSeconds().isPresent()) {
       lines.add("standbys that have never been level: " + standby.incomplete());
     }
+    standby.warning().ifPresent(text -> lines.add("warning: " + text));
     standby
         .problems()
         .forEach(it -> lines.add("mirror stopped: " + it.domain() + ": " + it.reason()));
