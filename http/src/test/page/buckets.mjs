@@ -106,14 +106,14 @@ test('settings and access keys are changed', async (t) => {
   for (const days of ['30', '7']) {
     await page.getByLabel('After days').fill(days);
     await confirm(page, 'Add lifecycle rule');
-    await page.getByText(`Noncurrent days: ${days}`).waitFor();
+    await page.getByText(`Delete old versions in the whole bucket ${days} days after they were replaced.`).waitFor();
     // An earlier reload can show the rule while the form is still busy, and about to be reset.
     await page.getByRole('form', { name: 'Add lifecycle rule' }).locator('[data-state=done]').waitFor({ state: 'attached' });
   }
   assert.match(String(await s3('GET', '?lifecycle')), />30<.*>7</);
   await page.getByLabel('Origin').fill('https://app.example.com');
   await confirm(page, 'Add CORS rule');
-  await page.getByText('Allowed origin: https://app.example.com').waitFor();
+  await page.getByText('Pages from https://app.example.com may send GET, HEAD.').waitFor();
   await isAccessible(page, 'the settings');
   await confirm(page.getByRole('region', { name: 'Public access' }), 'Remove rule');
   assert.equal(await anonymous(), 403);
@@ -202,7 +202,7 @@ test('a bucket gets a quota and a folder, replaces nothing unasked, and is delet
   await page.getByRole('button', { name: 'Close' }).click();
 
   await follow('Settings');
-  await page.getByRole('button', { name: 'Set quota' }).click();
+  await confirm(page, 'Remove quota');
   await page.getByRole('region', { name: 'Quota' }).getByText('None.').waitFor();
   await page.getByRole('button', { name: 'Delete bucket …' }).click();
   const deletion = page.getByRole('dialog').getByRole('button', { name: 'Delete bucket' });

@@ -97,6 +97,11 @@ export class Cluster {
     return run(RINGO, [...words, '--url', this.nodes[0].url], { env: { ...ENVIRONMENT, RINGO_TOKEN: await this.token() } });
   }
 
+  /** Returns what `ringo status` prints while the state is ok and tokens are off. */
+  async status() {
+    return (await run(RINGO, ['status', '--url', this.nodes[0].url], { env: ENVIRONMENT })).stdout;
+  }
+
   /** Adds a node with settings of its own. */
   async add(settings) {
     const { cluster, spare } = this.ports;

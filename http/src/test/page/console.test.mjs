@@ -2,6 +2,7 @@
 
 import './use.mjs';
 import './sizes.mjs';
+import './forms.mjs';
 import './states.mjs';
 import './tokens.mjs';
 import './sign-on.mjs';

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HOSTILE, PHONE, cluster, fits, image, isAccessible, open, state } from './support.mjs';
+import { until } from './cluster.mjs';
+import { DESK, HOSTILE, PHONE, cluster, create, fits, image, isAccessible, open, post, state, url } from './support.mjs';
 
 const row = async (page, title) => (await page.locator(`dt:text-is("${title}") + dd`).textContent()).trim();
 
@@ -34,7 +35,6 @@ test('data in memory is announced', async (t) => {
 });
 
 test('a standby shows its lag, and why its mirror has stopped', async (t) => {
-  const { url } = cluster.nodes[0];
   const send = async (path, options) => {
     const reply = await fetch(url + path, options);
     const text = await reply.text();
@@ -52,6 +52,21 @@ test('a standby shows its lag, and why its mirror has stopped', async (t) => {
   await page.getByText('Standbys: 1. The slowest, copy, has never been level with its source.').waitFor();
   await report({ lag_millis: 3 * 3_600_000 });
   await page.getByText('Standbys: 1. The slowest, copy, has a lag of 3 hours.').waitFor();
+  // A mirror that has died leaves only a report that grows older.
+  await report({ lag_millis: 6 * 60_000 });
+  await page.getByText('has a lag of 6 minutes.').waitFor();
+  assert.equal(await page.textContent('h1'), 'All data is available, but a standby is behind its source.');
+  await page.getByText('1 standby has not been level with the source in the last 5 minutes.').waitFor();
+  assert.match(await cluster.status(), /^warning: 1 standby has not been level/m);
+  const list = await open(t, DESK, '/#/');
+  await list.getByRole('link', { name: 'standby behind' }).waitFor();
+  await list.getByRole('row', { name: 'copy' }).getByText('standby', { exact: true }).waitFor();
+  await list.getByRole('link', { name: 'copy', exact: true }).click();
+  await list.getByText('This is a standby').waitFor();
+  assert.equal(await list.locator('main form[aria-label], main input[type=file]').count(), 0);
+  await list.goto('about:blank');
+  await report({ lag_millis: 0 });
+  await state(page, 'ok');
   await report({ problem: `${HOSTILE[0]} ${'x'.repeat(200)}` });
   await page.getByText('The mirror has stopped for 1 bucket or domain. What to do').waitFor();
   assert.match(await page.textContent('.standbys li'), /^copy: <img .*x{200}$/);
@@ -63,6 +78,27 @@ test('a standby shows its lag, and why its mirror has stopped', async (t) => {
   await send('/mon/data/copy', { method: 'DELETE' });
   await page.locator('.standbys').waitFor({ state: 'detached' });
 });
+
+/** With one of three nodes down, a quota takes effect, and an erasure says that it has yet to reach a node. */
+async function limitAndErase(t) {
+  const page = await open(t, DESK, '/#settings/small');
+  page.mayFail = true; // Chromium writes each 404 to the console.
+  const upload = async () => (await fetch(`${url}/mon/s3/small/k`, { method: 'PUT', body: Buffer.alloc(600_000), headers: { 'Ringo-Command': 's3' } })).text();
+  await page.getByLabel('Quota in GB').fill('0.001');
+  await page.getByRole('button', { name: 'Set quota' }).click();
+  await page.getByText('Saved.').waitFor();
+  for (let i = 0; i < 2; i += 1) assert.equal(await upload(), '');
+  await page.getByText('Uploads are refused.').waitFor();
+  await until('the quota refuses an upload', async () => (await upload()).includes('QuotaExceeded'));
+
+  await page.goto(`${url}/#/secrets/k`);
+  await page.getByRole('button', { name: 'Erase version …' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Erase version' }).click();
+  await page.getByText(/^Some nodes have yet to erase version/).waitFor();
+  await page.getByText('This key has no value.').waitFor();
+  assert.equal((await fetch(`${cluster.nodes[1].url}/mon/data/secrets/k?latest`)).status, 404);
+  await page.goto('about:blank');
+}
 
 test('each state says what is wrong, since when, where, what works, and what to do', async (t) => {
   const page = await open(t);
@@ -81,6 +117,9 @@ test('each state says what is wrong, since when, where, what works, and what to 
 
   await cluster.removeAdded();
   await state(page, 'ok');
+  assert.ok((await fetch(`${url}/mon/s3/small/`, { method: 'PUT', headers: { 'Ringo-Command': 's3' } })).ok);
+  await create('secrets');
+  await post(url, '/mon/data/secrets/k', 'secret');
   const dead = cluster.nodes[2].id;
   cluster.kill(2);
   await state(page, 'under-replicated');
@@ -92,6 +131,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.locator('.domains tbody tr', { hasText: 'events' }).getByText('at most 2 of 3').waitFor();
   await page.getByRole('link', { name: 'under-replicated', exact: true }).click();
+  await t.test('quotas and erasure work with one node down', limitAndErase);
 
   cluster.kill(1);
   await state(page, 'unavailable');

@@ -189,24 +189,13 @@ export async function keys(domain, prefix, after, limit) {
   return itemsOf(await send(path, {}, READ_TIMEOUT_MS), limit);
 }
 
-const AS_JSON = { headers: { Accept: 'application/json' } };
+export const AS_JSON = { headers: { Accept: 'application/json' } };
 
-function blobOf(base64) {
+export function blobOf(base64) {
   const chars = atob(base64);
   const data = new Uint8Array(chars.length);
   for (let i = 0; i < data.length; i += 1) data[i] = chars.charCodeAt(i);
   return new Blob([data]);
-}
-
-/** Returns the version and the bytes of a table's key. A missing key has version 0. */
-export async function tableValue(table, key) {
-  try {
-    const { version, value } = await (await send(`/mon/table/${table.path}/${key}?timeout=10000`, AS_JSON, READ_TIMEOUT_MS)).json();
-    return { version, blob: blobOf(value) };
-  } catch (error) {
-    if (error.code === 'no-such-key') return { version: 0 };
-    throw error;
-  }
 }
 
 async function listVersions(domain, key, query, limit) {
@@ -268,7 +257,7 @@ export const setReplicas = (path, count) => send(`/mon/replicas/${path}?replicas
 
 /** Sets a quota in GB, or removes it if that is an empty text. */
 export const setQuota = (path, gigabytes) =>
-  send(`/mon/retention/${path}?quota=${gigabytes ? Math.ceil(gigabytes * 1e9) : 'off'}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
+  send(`/mon/retention/${path}?quota=${gigabytes ? Math.round(gigabytes * 1e9) : 'off'}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
 export const coding = (path) => json(`/mon/coding/${path}`);
 
@@ -300,15 +289,3 @@ export async function put(domain, key, body, idempotencyKey, { isKeyUnused, ...o
   const path = `/mon/${isFile ? 'versions' : 'data'}/${domain.path}/${key}`;
   return requireOk(await send(path, { method: 'POST', body, headers, ...options }, WRITE_TIMEOUT_MS));
 }
-
-/** Precondition headers for a version: 0 requires a missing key, undefined means unconditional. */
-const precondition = (version) =>
-  (version === undefined ? {} : version === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${version}"` });
-
-export const set = async (table, key, body, version) =>
-  (await send(`/mon/table/${table.path}/${key}`, {
-    method: 'PUT', body, headers: { 'Content-Type': 'application/octet-stream', ...precondition(version) },
-  }, WRITE_TIMEOUT_MS)).json();
-
-export const remove = (table, key, version) =>
-  send(`/mon/table/${table.path}/${key}`, { method: 'DELETE', headers: precondition(version) }, WRITE_TIMEOUT_MS);

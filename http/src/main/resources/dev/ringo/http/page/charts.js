@@ -1,5 +1,6 @@
 // Charts of the request rate and latency in the last hour.
 
+import { errorMessage } from './components.js';
 import { counted, millis, short, time } from './format.js';
 import { html, useEffect, useRef } from './preact.js';
 import UPlot from './uplot.js';
@@ -30,7 +31,9 @@ const colour = (name) => getComputedStyle(document.documentElement).getPropertyV
 
 function optionsOf(format, width) {
   const axis = { stroke: colour('--dim'), grid: { stroke: colour('--line'), width: 1 }, ticks: { show: false }, font: '12px Inter, system-ui, sans-serif' };
-  const line = (label, name) => ({ label, stroke: colour(name), width: 1.75, points: { show: false }, value: (_, number) => (number === null ? '–' : format(number)) });
+  // After the range has shrunk, the pointer's index may be past the end, where there is no value.
+  const value = (_, number) => (Number.isFinite(number) ? format(number) : '–');
+  const line = (label, name) => ({ label, stroke: colour(name), width: 1.75, points: { show: false }, value });
   return {
     width,
     height: 180,
@@ -62,13 +65,14 @@ function Chart({ title, format, times, lines }) {
       plot.current.destroy();
     };
   }, []);
-  useEffect(() => plot.current.setData([times, ...lines]), [times.at(-1)]);
+  useEffect(() => plot.current.setData([times, ...lines]), [times[0], times.at(-1)]);
   return html`<figure><figcaption>${title}</figcaption><div ref=${container} /></figure>`;
 }
 
-export function Charts({ nodes }) {
+export function Charts({ nodes = [], error }) {
   const all = seriesOf(nodes);
-  if (!all) return null;
+  const failure = error && html`<p role="status">The charts are not up to date: ${errorMessage(error)}</p>`;
+  if (!all) return failure;
   // A cluster that is younger than an hour has no line before its first request.
   const busy = all.rates[0].findIndex((_, i) => all.rates.some((rates) => rates[i] > 0));
   const from = Math.max(0, Math.min(busy < 0 ? 0 : busy - 1, all.times.length - MIN_RANGE_SECONDS / (all.times[1] - all.times[0])));
@@ -77,6 +81,7 @@ export function Charts({ nodes }) {
   return html`
     <section aria-labelledby="load">
       <h2 id="load">The last hour <small>${all.errors > 0 && counted(all.errors, 'failed request')}</small></h2>
+      ${failure}
       <div class="charts">
         <${Chart} title="Requests per second" format=${short} times=${times} lines=${trim(all.rates)} />
         <${Chart} title="p99 latency" format=${millis} times=${times} lines=${trim(all.latencies)} />

@@ -4,6 +4,7 @@ import * as api from './api.js';
 import { Field, Form, errorMessage, usePoll } from './components.js';
 import { bytes, counted } from './format.js';
 import { html } from './preact.js';
+import { may } from './rights.js';
 
 const POLL_MS = 2000;
 const CODES = ['4+2', '3+2', 'off'];
@@ -16,17 +17,22 @@ export function Coding({ domain }) {
     refresh();
     return 'Saved.';
   };
+  const isOn = coding.code !== 'off';
+  // A delay that is no whole number of days leaves the field empty, so that it is not replaced unnoticed.
+  const presentDays = isOn ? /^(\d+)d$/.exec(coding.after)?.[1] : '7';
   return html`
+    ${error && html`<p role="status">This is not up to date: ${errorMessage(error)}</p>`}
     <p>
-      ${coding.code === 'off' ? 'Off.' : `${coding.code}, for chunks older than ${coding.after}.`}
+      ${isOn ? `${coding.code}, for chunks older than ${coding.after}.` : 'Off.'}
       ${coding['coded-bytes'] > 0 && ` ${bytes(coding['coded-bytes'])} are coded, which saves ${bytes(coding['saved-bytes'])} on the disks.`}
       ${coding.shortage && html` <strong>${coding.shortage}.</strong>`}
     </p>
     <ul>${(coding.chunks ?? []).map(({ status, count, description }) => html`<li key=${status}>${counted(count, 'chunk')}: ${description}</li>`)}</ul>
-    <${Form} label="Erasure coding" buttons=${['Set coding']} action=${save} dangerous="Set coding"
-      ask=${({ code }) => `Set the coding to ${code.value}? Chunks that have been converted stay so.`}>
-      <${Field} label="Code"><select name="code">${CODES.map((code) => html`<option value=${code}>${code}</option>`)}</select><//>
-      <${Field} label="After days"><input name="days" type="number" min="1" defaultValue="7" required /><//>
-      <p class="dim">A conversion cannot be undone.</p>
-    <//>`;
+    ${may('store', domain) && html`
+      <${Form} label="Erasure coding" buttons=${['Set coding']} action=${save} dangerous="Set coding" keepsFields
+        ask=${({ code }) => `Set the coding to ${code.value}? Chunks that have been converted stay so.`}>
+        <${Field} label="Code"><select name="code">${[...new Set([isOn ? coding.code : CODES[0], ...CODES])].map((code) => html`<option key=${code} value=${code}>${code}</option>`)}</select><//>
+        <${Field} label="After days"><input name="days" type="number" min="1" defaultValue=${presentDays} required /><//>
+        <p class="dim">A conversion cannot be undone.</p>
+      <//>`}`;
 }

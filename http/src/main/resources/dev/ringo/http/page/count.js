@@ -1,5 +1,6 @@
 // The number and size of the current objects under a prefix. The cluster keeps no such counter, so they are listed.
 
+import { errorMessage } from './components.js';
 import { bytes, counted } from './format.js';
 import * as objects from './objects.js';
 import { html, useEffect, useState } from './preact.js';
@@ -16,10 +17,11 @@ export function ObjectCount({ bucket, prefix = '', changes, isBrief }) {
         sum = { count: sum.count + versions.length, size: versions.reduce((all, { size }) => all + size, sum.size), pages: sum.pages + 1, next };
         setTotal(sum);
       }
-    })().catch(() => abort.signal.aborted || setTotal());
+    })().catch((error) => abort.signal.aborted || setTotal({ error }));
     return () => abort.abort();
   }, [changes, maxPages]);
   if (!total) return '–';
+  if (total.error) return html`<span title=${errorMessage(total.error)}>not counted</span>`;
   return html`${total.next && 'at least '}${counted(total.count, 'object')}${!isBrief && html`${prefix && `, ${bytes(total.size)} in this folder`}
     ${total.next && total.pages === maxPages && html`. <button type="button" class="link" onClick=${() => setMaxPages(Infinity)}>Count all</button>`}`}`;
 }

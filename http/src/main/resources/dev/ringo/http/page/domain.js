@@ -1,64 +1,19 @@
 // The page of a domain or table: its keys, a key's values, a put form, and its replicas.
 
 import * as api from './api.js';
-import { linkTo, replicasOf } from './domains.js';
+import { replicasOf } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
 import { Coding } from './coding.js';
-import { Check, Field, Form, Lazy, usePoll, errorMessage } from './components.js';
+import { Lazy, usePoll, useRequest, errorMessage } from './components.js';
 import { Keys, folderOf } from './keys.js';
 import { html, useEffect, useRef, useState } from './preact.js';
+import { Put } from './put.js';
+import { isStandby, may } from './rights.js';
+import { DefaultTtl, TableKey } from './table.js';
 import { DropZone, useFinishedUploads } from './upload.js';
-import { TableValue, Versions } from './value.js';
+import { Versions } from './value.js';
 
 const CHUNKS = 10;
-
-const REPLACE = 'Replace';
-const DELETE = 'Delete key permanently';
-
-/** Puts a value. For a table, sets or deletes a key on condition that its version has not changed. */
-function Put({ domain, folder, path, version, onDone }) {
-  const pending = useRef({});
-  /** Resubmitting the same value after a failure reuses the idempotency key. */
-  const put = async (at, body) => {
-    const what = `${at}\n${body instanceof File ? `${body.name} ${body.size} ${body.lastModified}` : body}`;
-    const isNew = pending.current.what !== what;
-    if (isNew) pending.current = { what, id: api.newIdempotencyKey() };
-    await api.put(domain, at, body, pending.current.id, { isKeyUnused: isNew });
-    pending.current = {};
-  };
-  const name = nameIn(path ?? folder);
-  /** The prefilled key or folder keeps its bytes, which its display name may not have. */
-  const pathOf = (text, isEncoded) => {
-    const parent = nameIn(folder);
-    if (text === name) return path ?? folder;
-    return text.startsWith(parent) ? folder + api.pathOf(text.slice(parent.length), isEncoded) : api.pathOf(text, isEncoded);
-  };
-  const action = async ({ key, value, file, encoded }, button) => {
-    const at = pathOf(key.value, encoded.checked);
-    const body = file.files[0] ?? value.value;
-    const seen = at === path ? version : undefined;
-    try {
-      if (button === DELETE) await api.remove(domain, at, seen || undefined);
-      else await (domain.table ? api.set(domain, at, body, seen ?? 0) : put(at, body));
-    } finally {
-      // Reload after a conflict too, to show the other writer's value.
-      onDone();
-    }
-    return `${button === DELETE ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
-  };
-  return html`
-    <${Form} label="Put a value" buttons=${domain.table ? [version ? REPLACE : 'Set', DELETE] : ['Put']} action=${action}
-      dangerous=${[REPLACE, DELETE]} ask=${({ key }, button) => html`${button === DELETE ? 'Delete' : 'Overwrite'} the key <bdi>${key.value}</bdi>? Its value is lost, and cannot be restored.`}>
-      <h4>${domain.table ? 'Set a key' : path ? 'Add a value' : 'Put a value'}</h4>
-      <${Field} label="Key"><input name="key" required autocomplete="off" spellcheck="false"
-        key=${path ?? folder} defaultValue=${name} /><//>
-      <${Field} label="Value"><textarea name="value" rows="3" spellcheck="false" /><//>
-      <div class="fields">
-        <${Field} label="or a file"><input name="file" type="file" /><//>
-        <${Check} name="encoded" label="the key is percent-encoded" />
-      </div>
-    <//>`;
-}
 
 function roleOf(replica) {
   if (replica.owner) return 'owner';
@@ -86,7 +41,7 @@ function ReplicaPage({ domain, first, last }) {
 }
 
 /** Pages through the chunks, starting with the newest. */
-export function Replicas({ domain }) {
+function Replicas({ domain }) {
   const newest = domain.chunks - 1;
   const [chosen, choose] = useState(Infinity);
   const last = Math.max(0, Math.min(chosen, newest));
@@ -102,6 +57,21 @@ export function Replicas({ domain }) {
     <${ReplicaPage} key=${last} ...${{ domain, first, last }} />`;
 }
 
+function Compression({ domain }) {
+  const { value, error } = useRequest(async () => (await api.send(`/mon/compression/${domain.path}`, {}, api.READ_TIMEOUT_MS)).json());
+  if (!value) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
+  return html`
+    <p>Compression is ${value.compression}.${value['stored-bytes'] > 0 && ` All replicas together take ${bytes(value['stored-bytes'])} on the disks.`}</p>
+    <ul>${(value.replicas ?? []).map(({ status, count: many, description }) => html`<li key=${status}>${counted(many, 'replica')}: ${description}</li>`)}</ul>`;
+}
+
+/** How the cluster stores a bucket, domain or table. */
+export const Storage = ({ domain }) => html`
+  ${!domain.table && html`
+    <${Lazy} summary="Compression"><${Compression} domain=${domain} /><//>
+    <${Lazy} summary="Erasure coding"><${Coding} domain=${domain} /><//>`}
+  <${Lazy} summary="Replica placement"><${Replicas} domain=${domain} /><//>`;
+
 export function Domain({ domain, target, isFolder, health }) {
   const heading = useRef();
   const path = isFolder ? undefined : target;
@@ -109,31 +79,22 @@ export function Domain({ domain, target, isFolder, health }) {
   const [edits, setEdits] = useState(0);
   const changes = edits + useFinishedUploads();
   const onChange = () => setEdits((many) => many + 1);
-  const [row, setRow] = useState({});
   useEffect(() => heading.current.focus(), [target, isFolder]);
-  useEffect(() => {
-    let isCurrent = true;
-    if (path && domain.table) {
-      api.tableValue(domain, path).then((found) => isCurrent && setRow({ path, ...found }), (error) => isCurrent && setRow({ path, error }));
-    }
-    return () => { isCurrent = false; };
-  }, [path, changes]);
-  const known = row.path === path ? row : {};
+  const mayRead = may('read', domain);
   const name = nameOf(domain.domain, domain.path);
   return html`
     <section aria-labelledby="domain" class="domain">
       <h2 id="domain" tabindex="-1" ref=${heading}><bdi>${name}</bdi>${target && html` <span class="dim">/</span> <bdi>${nameIn(target)}</bdi>`}</h2>
       <p class="dim">${domain.table ? 'Table' : 'Domain'}${domain.size !== undefined && `, ${counted(domain.entries, domain.table ? 'key' : 'entry', domain.table ? 'keys' : 'entries')}, ${bytes(domain.size)}`},
-        ${` replicas: ${replicasOf(domain, health)}`}</p>
+        ${` replicas: ${replicasOf(domain, health)}`}${isStandby(domain) && '. This is a standby: only its mirror writes to it.'}</p>
       <div class="split">
-        <${Keys} key=${folder} chosen=${path} ...${{ domain, folder, changes }} />
-        <div>
-          ${path && (domain.table ? html`<${TableValue} ...${known} />` : html`<${Versions} key=${path} ...${{ domain, path, changes, onChange }} />`)}
-          ${!domain.table && html`<${DropZone} ...${{ domain, folder }} />`}
-          <${Put} ...${{ domain, folder, path }} version=${known.version} onDone=${onChange} />
+        ${mayRead ? html`<${Keys} key=${folder} chosen=${path} ...${{ domain, folder, changes }} />` : html`<p>You may not read its keys.</p>`}
+        <div key=${`${folder} ${path}`}>
+          ${domain.table ? html`<${TableKey} table=${domain} ...${{ path, changes, onChange }} />` : html`
+            ${path && mayRead && html`<${Versions} ...${{ domain, path, changes, onChange }} />`}
+            ${may('add', domain) && html`<${DropZone} ...${{ domain, folder }} /><${Put} ...${{ domain, folder, path, onChange }} />`}`}
         </div>
       </div>
-      ${!domain.table && html`<${Lazy} summary="Erasure coding"><${Coding} key=${domain.path} domain=${domain} /><//>`}
-      <${Lazy} summary="Replica placement"><${Replicas} domain=${domain} /><//>
+      ${mayRead && html`${domain.table && html`<${DefaultTtl} table=${domain} />`}<${Storage} domain=${domain} />`}
     </section>`;
 }

@@ -1,12 +1,14 @@
-// The list of domains and tables, and the form for new ones.
+// The list of buckets, domains and tables.
 
 import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, usePoll, errorMessage } from './components.js';
+import { usePoll, errorMessage } from './components.js';
 import { ObjectCount } from './count.js';
-import { createBucket, setVersioning } from './objects.js';
+import { New } from './create.js';
 import { usePublicBadge } from './policy.js';
 import { html, useEffect, useRef, useState } from './preact.js';
+import { creatableNames, isStandby, may } from './rights.js';
+import { useView } from './view.js';
 
 const PAGE_SIZE = 10;
 const TYPING_PAUSE_MS = 150;
@@ -21,68 +23,15 @@ export function replicasOf(domain, health) {
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
-async function create({ name, kind, replicas, partitions, everywhere, noindex, encoded, versioning, lock, quota }) {
-  const path = api.pathOf(name.value, encoded.checked);
-  if (kind.value === 'bucket') {
-    await createBucket(path, lock.checked);
-    try {
-      if (versioning.checked) await setVersioning({ path }, 'Enabled');
-      if (quota.value) await api.setQuota(path, quota.value);
-      if (replicas.value) await api.setReplicas(path, replicas.value);
-    } catch (error) {
-      throw new api.ApiError(`The bucket was created, but not with all its settings: ${errorMessage(error)}`);
-    }
-    return 'Created.';
-  }
-  const isTable = kind.value === 'table';
-  const options = [
-    replicas.value && !(isTable && everywhere.checked) && `replicas=${replicas.value}`,
-    isTable && everywhere.checked && 'replicas=all',
-    isTable && partitions.value && `partitions=${partitions.value}`,
-    !isTable && noindex.checked && 'noindex'].filter(Boolean);
-  const fewer = await (isTable ? api.createTable : api.createDomain)(path, options);
-  return typeof fewer === 'string' ? `Created with ${fewer} replicas: there are too few nodes.` : 'Created.';
-}
-
-const New = ({ onCreated }) => html`
-  <details class="new">
-    <summary>New bucket, domain or table</summary>
-    <${Form} label="New bucket, domain or table" buttons=${['Create']} action=${async (fields) => {
-      const message = await create(fields);
-      onCreated();
-      return message;
-    }}>
-      <div class="fields">
-        <${Field} label="Name"><input name="name" required autocomplete="off" spellcheck="false" /><//>
-        <${Field} label="Kind"><select name="kind"><option value="bucket">bucket: objects, as in S3</option><option value="domain">domain: immutable values</option><option value="table">table: mutable values</option></select><//>
-        <${Field} label="Replicas"><input name="replicas" type="number" min="1" max="100" placeholder="default" /><//>
-      </div>
-      <div class="fields for-bucket">
-        <${Field} label="Quota in GB"><input name="quota" type="number" min="0.001" step="any" placeholder="none" /><//>
-        <${Check} name="versioning" label="keep old versions" />
-        <${Check} name="lock" label="object lock, and versioning for good" />
-      </div>
-      <details>
-        <summary>Advanced options</summary>
-        <div class="fields">
-          <${Field} label="Partitions of a table"><input name="partitions" type="number" min="1" max="1024" placeholder="default" /><//>
-          <${Check} name="everywhere" label="table with a replica on every node" />
-          <${Check} name="noindex" label="domain with noindex" />
-          <${Check} name="encoded" label="the name is percent-encoded" />
-        </div>
-      </details>
-    <//>
-  </details>`;
-
 function Row({ domain, health }) {
   const name = nameOf(domain.domain, domain.path);
   const badge = usePublicBadge(domain, health);
   return html`
     <tr>
-      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${[domain.table && 'table', domain.bucket && 'bucket']
+      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${[domain.table && 'table', domain.bucket && 'bucket', isStandby(domain) && 'standby']
         .map((tag) => tag && html`<span class="tag">${tag}</span>`)}${badge('', true)}</div></th>
       <td>${domain.size === undefined ? '–' : bytes(domain.size)}</td>
-      <td class="wide">${domain.bucket ? html`<${ObjectCount} bucket=${domain} isBrief />` : domain.entries === undefined ? '–' : count(domain.entries)}</td>
+      <td class="wide">${domain.bucket && may('read', domain, '') ? html`<${ObjectCount} bucket=${domain} isBrief />` : domain.entries === undefined ? '–' : count(domain.entries)}</td>
       <td>${replicasOf(domain, health)}</td>
     </tr>`;
 }
@@ -100,7 +49,7 @@ function useSearch(search) {
 }
 
 export function Domains({ health, node, onAnyNode }) {
-  const [find, setFind] = useState('');
+  const [{ find = '' }, setView] = useView();
   const [order, setOrder] = useState('name');
   const [limit, setLimit] = useState(PAGE_SIZE);
   const { value: found, error, refresh } = useSearch({ find: find.trim(), node, order, limit });
@@ -113,8 +62,8 @@ export function Domains({ health, node, onAnyNode }) {
     <section aria-labelledby="domains">
       <h2 id="domains" tabindex="-1">Buckets, domains and tables <small>${found && count(found.matches)}</small></h2>
       <div class="find">
-        <input type="search" aria-label="Find a domain or table" placeholder="Find by name" autocomplete="off" spellcheck="false"
-          value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
+        <input type="search" aria-label="Find a domain or table" placeholder="Name contains …" autocomplete="off" spellcheck="false"
+          value=${find} onInput=${(event) => setView({ find: event.currentTarget.value })} />
         ${node && html`<button type="button" class="quiet" onClick=${onAnyNode}>only on ${nodeName(node)} <span aria-hidden="true">×</span><span class="unseen">: show all</span></button>`}
       </div>
       ${shown.length > 0 && html`
@@ -125,7 +74,8 @@ export function Domains({ health, node, onAnyNode }) {
       ${shown.length < found?.matches && html`
         <button type="button" class="quiet" onClick=${() => setLimit(shown.length * 5)}>Show more of ${count(found.matches)}</button>`}
       <p role="status">${error ? `The list is not up to date: ${errorMessage(error)}`
-        : !found ? 'Loading …' : shown.length > 0 ? '' : find || node ? 'No matches.' : 'There are none yet.'}</p>
-      <${New} onCreated=${refresh} />
+        : !found ? 'Loading …' : shown.length > 0 ? '' : find || node ? 'No matches.'
+          : may('read', { path: '' }) ? 'There are none yet.' : 'There are none that you may use.'}</p>
+      ${creatableNames().length > 0 && html`<${New} onCreated=${refresh} />`}
     </section>`;
 }

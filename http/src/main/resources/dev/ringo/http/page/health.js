@@ -3,17 +3,28 @@
 import { bytes, count, counted, hostOf, nodeName, span, time, visible } from './format.js';
 import { html } from './preact.js';
 
+/** Only the summary speaks of replication, because a single node has none. */
 const HEADLINES = {
   ok: 'The cluster is healthy.',
-  'node missing': 'All data is fully replicated, but a node is missing.',
-  'slow store': 'All data is fully replicated, but a disk is slow.',
-  degraded: 'All data is fully replicated, but a background job needs attention.',
+  'node missing': 'All data is available, but a node is missing.',
+  'slow store': 'All data is available, but a disk is slow.',
+  'needs attention': 'All data is available, but the cluster needs attention.',
+  'mirror stopped': 'All data is available, but the mirror has stopped.',
+  'standby behind': 'All data is available, but a standby is behind its source.',
+  degraded: 'All data is available, but a background job needs attention.',
   'under-replicated': 'All data is available, but some is under-replicated.',
   'certificate expired': 'The certificate of a node has expired.',
   'read-only': 'All data can be read, but some nodes reject writes.',
   'some domains unavailable': 'Some domains cannot be read or written.',
   unavailable: 'Nothing can be written, and reads are limited.',
 };
+
+/** Returns the cluster's state, or the most urgent warning if that is `ok`. */
+export function stateOf({ state, advice, missing_nodes: missing, slow_stores: slow, standby }) {
+  if (state !== 'ok') return state;
+  if (advice) return missing.length > 0 ? 'node missing' : slow?.length > 0 ? 'slow store' : 'needs attention';
+  return standby?.stopped > 0 ? 'mirror stopped' : standby?.warning ? 'standby behind' : state;
+}
 
 const ago = (text) => `${time(new Date(text))}, ${span((Date.now() - new Date(text)) / 1000)} ago`;
 
@@ -48,11 +59,12 @@ const Rebuild = ({ rebuild }) => rebuild?.replicas_left > 0 && html`
 const Indexing = ({ index }) => index?.pending > 0 && html`
   <p><b>Indexing:</b> ${count(index.indexed)} of ${counted(index.indexed + index.pending, 'sealed replica')} done.</p>`;
 
-const Standbys = ({ standby: { domains, slowest, lag_seconds: lag, incomplete, stopped, problems } }) => html`
+const Standbys = ({ standby: { domains, slowest, lag_seconds: lag, incomplete, stopped, problems, warning } }) => html`
   <div class="standbys">
     ${domains > 0 && html`<p><b>Standbys:</b> ${count(domains)}. The slowest${slowest && `, ${visible(slowest)},`} ${lag === undefined
       ? 'has never been level with its source' : `has a lag of ${span(lag)}`}.</p>`}
     ${incomplete > 0 && lag !== undefined && html`<p>${counted(incomplete, 'standby has', 'standbys have')} never been level.</p>`}
+    ${warning && stopped === 0 && html`<p class="lost">${warning} <a href="/page/guide.html?operations/second-site" target="_blank">What to do</a></p>`}
     ${stopped > 0 && html`
       <p class="lost"><b>The mirror has stopped</b> for ${counted(stopped, 'bucket or domain', 'buckets or domains')}.${' '}
         <a href="/page/guide.html?operations/second-site" target="_blank">What to do</a></p>
@@ -64,8 +76,7 @@ export function Health({ health }) {
   const offline = [...health.unavailable_domains ?? [], ...health.unavailable_tables ?? []];
   // The full names of nodes have a row of their own.
   const summary = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
-  const warning = health.slow_stores?.length > 0 && health.missing_nodes.length === 0 ? 'slow store' : 'node missing';
-  const state = health.state === 'ok' && health.advice ? warning : health.state;
+  const state = stateOf(health);
   return html`
     <section class="health" data-state=${state}>
       <div role="status">
@@ -81,7 +92,7 @@ export function Health({ health }) {
       <${Indexing} index=${health.index} />
       ${health.backup && html`<p><b>Last good backup:</b> ${ago(health.backup.time)}.</p>`}
       ${health.standby && html`<${Standbys} standby=${health.standby} />`}
-      ${state !== 'ok' && html`
+      ${(health.state !== 'ok' || health.advice) && html`
         <dl>
           ${health.since && html`<dt>Since</dt><dd>${ago(health.since)}</dd>`}
           ${nodes.length > 0 && html`<dt>Where</dt><dd><ul>${nodes.slice(0, 5).map(({ node, reason }) => html`

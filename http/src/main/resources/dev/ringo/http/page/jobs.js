@@ -1,7 +1,7 @@
 // The background jobs, summed over the nodes, and the items on which they keep failing or have stalled.
 
 import * as api from './api.js';
-import { usePoll } from './components.js';
+import { errorMessage, usePoll } from './components.js';
 import { count, counted, nodeName, time, visible } from './format.js';
 import { html } from './preact.js';
 
@@ -19,12 +19,14 @@ const Row = ({ job }) => html`
   </tr>`;
 
 export function Jobs() {
-  const { value } = usePoll(api.jobs, 5000);
-  if (!value) return null;
+  const { value, error } = usePoll(api.jobs, 5000);
+  const failure = error && html`<p role="status">The list of background jobs is not up to date: ${errorMessage(error)}</p>`;
+  if (!value) return failure;
   const unknown = [...value.unreachable, ...value.not_reporting];
   return html`
     <section class="jobs" aria-labelledby="jobs">
       <h2 id="jobs">Background jobs <small>${value.jobs.filter((job) => job.state !== 'idle').length} of ${value.jobs.length} busy</small></h2>
+      ${failure}
       ${value.jobs.flatMap((job) => job.problems.map(({ node, since, item, cause }) => html`
         <p class="lost">${job.name} on ${nodeName(node)} since ${at(since)}: <bdi>${visible(item)}</bdi>: <bdi>${visible(cause)}</bdi></p>`))}
       ${unknown.length > 0 && html`<p>No report from ${unknown.map(nodeName).join(', ')}.</p>`}

@@ -5,6 +5,7 @@ import { errorMessage } from './components.js';
 import { linkTo } from './domains.js';
 import { nameIn, partsOf } from './format.js';
 import { html, useEffect, useRef, useState } from './preact.js';
+import { useView, withView } from './view.js';
 
 const KEYS = 100;
 
@@ -26,7 +27,7 @@ function Parents({ domain, folder }) {
 
 /** A paginated list of the folder's keys and subfolders with the entered prefix. */
 export function Keys({ domain, folder, chosen, changes }) {
-  const [find, setFind] = useState('');
+  const [{ find = '' }, setView] = useView();
   const [{ items, isComplete = true, error }, setKeys] = useState({});
   const request = useRef(0);
   /** Appends the next page. Responses to superseded requests are ignored. */
@@ -36,25 +37,27 @@ export function Keys({ domain, folder, chosen, changes }) {
     const show = (change) => request.current === requestId && setKeys(change);
     api.keys(domain, folder + api.encode(find), before.at(-1)?.path ?? '', KEYS).then(
       (page) => show({ ...page, items: [...before, ...page.items] }),
-      (failure) => show((old) => ({ ...old, error: failure })));
+      (failure) => show({ items: before, isComplete: before.length === 0, error: failure }));
   };
   useEffect(() => load([]), [domain.path, find, changes]);
+  /** The search stays while the list does. */
+  const linkToKey = (path) => withView(linkTo(domain, path), domain.table || folderOf(path) === folder ? { find } : {});
   const open = (event) => {
     event.preventDefault();
-    if (find) location.hash = linkTo(domain, folder + api.encode(find));
+    if (find) location.hash = linkToKey(folder + api.encode(find));
   };
   const relative = (path) => partsOf(path).slice(partsOf(folder).length - 1).join('%2F') || path;
   return html`
     <div class="keys">
       ${folder && html`<${Parents} ...${{ domain, folder }} />`}
       <form class="find" onSubmit=${open}>
-        <input type="search" aria-label="Key" placeholder="Key or prefix" autocomplete="off" spellcheck="false"
-          value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
+        <input type="search" aria-label="Key" placeholder="Key starts with …" autocomplete="off" spellcheck="false"
+          value=${find} onInput=${(event) => setView({ find: event.currentTarget.value })} />
         <button>Open</button>
       </form>
       <ul>
         ${items?.map(({ path, folder: isFolder }) => html`
-          <li key=${path}><a href=${(isFolder ? linkToFolder : linkTo)(domain, path)} class=${isFolder && 'folder'}
+          <li key=${path}><a href=${isFolder ? linkToFolder(domain, path) : linkToKey(path)} class=${isFolder && 'folder'}
             aria-current=${path === chosen && 'true'}><bdi>${nameIn(relative(path))}</bdi></a></li>`)}
       </ul>
       ${!isComplete && html`<button type="button" class="quiet" onClick=${() => load(items)}>More keys</button>`}

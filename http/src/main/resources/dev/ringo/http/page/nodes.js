@@ -1,7 +1,7 @@
 // The node table (state, disk, memory, requests, metadata log, version) and the replicas that are catching up.
 
 import { bytes, counted, hostOf, nameOf, nodeName, short, span, time } from './format.js';
-import { Bar, useMore } from './components.js';
+import { Bar, errorMessage, useMore } from './components.js';
 import { html } from './preact.js';
 
 const PAGE_SIZE = 8;
@@ -32,11 +32,13 @@ function forecast(node) {
   return node.disk_full_in > 365 ? 'not full within a year' : `full in ${span(node.disk_full_in * 86400)}`;
 }
 
+/** What is left excludes the reserve that a node keeps free. */
 function Disk({ node }) {
-  if (!node.disk_size) return html`<span class="dim">${node.ok ? 'none: all in memory' : '–'}</span>`;
-  const used = node.disk_size - node.disk_available;
-  if (node.disk_available === 0) return html`<${Bar} share=${1} /> full`;
-  return html`<${Bar} share=${used / node.disk_size} /> ${bytes(node.disk_available)} left, <span data-soon=${node.disk_full_in < 14}>${forecast(node)}</span>`;
+  if (!node.disk_size) return html`<span class="dim">${node.ok && !node.disk_error ? 'none: all in memory' : 'unknown'}</span>`;
+  const used = node.disk_size - node.disk_free;
+  return html`
+    <${Bar} share=${1 - node.disk_available / node.disk_size} /> ${bytes(used)} of ${bytes(node.disk_size)} used,${' '}
+    ${node.disk_available === 0 ? 'full' : html`${bytes(node.disk_available)} left, <span data-soon=${node.disk_full_in < 14}>${forecast(node)}</span>`}`;
 }
 
 const Memory = ({ node }) => (node.ok
@@ -88,13 +90,16 @@ function Moving({ health }) {
     ${more}`;
 }
 
-export function Nodes({ nodes, health, load, onChoose }) {
-  const rows = all(nodes, health);
+export function Nodes({ nodes, error, health, load, onChoose }) {
+  const rows = all(nodes ?? [], health);
   const reachable = rows.filter((node) => node.ok).length;
   const [shown, more] = useMore(rows, PAGE_SIZE);
+  const failure = error && html`<p role="status">The list of nodes is not up to date: ${errorMessage(error)}</p>`;
+  if (!nodes) return failure;
   return html`
     <section aria-labelledby="nodes">
       <h2 id="nodes">Nodes <small>${reachable === rows.length ? rows.length : `${reachable} of ${rows.length} reachable`}</small></h2>
+      ${failure}
       <table class="nodes">
         <thead><tr>${['Node', 'State', 'Disk', 'Replica memory', 'Requests', 'Metadata log', 'Version'].map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
         <tbody>${shown.map((node) => html`<${Row} key=${node.node} log=${health?.metadata} ...${{ node, load, onChoose }} />`)}</tbody>

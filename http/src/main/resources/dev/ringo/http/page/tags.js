@@ -4,6 +4,7 @@ import { Confirm, Field, Prompt, errorMessage, useRequest } from './components.j
 import { visible } from './format.js';
 import * as objects from './objects.js';
 import { html } from './preact.js';
+import { may } from './rights.js';
 
 export function Tags({ bucket, version = { path: '' }, changes, onChange }) {
   const { value: tags, error } = useRequest(() => objects.tags(bucket, version), [changes]);
@@ -14,19 +15,20 @@ export function Tags({ bucket, version = { path: '' }, changes, onChange }) {
     onChange();
   };
   if (!tags) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
+  const mayChange = version.path ? may('write', bucket, version.path) : may('admin', bucket);
   return html`
     <div class="tags">
       ${tags.length === 0 && 'None'}
       ${tags.map(({ key, value }) => html`
         <div class="buttons" key=${key}>
           <code>${visible(key)} = ${visible(value)}</code>
-          <${Confirm} label="Remove tag" isDangerous action=${() => replace(key)}>Remove the tag <bdi>${visible(key)}</bdi>? Only the tag is lost.<//>
+          ${mayChange && html`<${Confirm} label="Remove tag" isDangerous action=${() => replace(key)}>Remove the tag <bdi>${visible(key)}</bdi>? Only the tag is lost.<//>`}
         </div>`)}
-      <div>
+      ${mayChange && html`<div>
         <${Prompt} label="Add or change a tag" button="Set tag" kind="link" action=${({ key, value }) => replace(key.value, { key: key.value, value: value.value })}>
           <${Field} label="Tag key"><input name="key" required autocomplete="off" spellcheck="false" /><//>
           <${Field} label="Tag value"><input name="value" autocomplete="off" spellcheck="false" /><//>
         <//>
-      </div>
+      </div>`}
     </div>`;
 }

@@ -1,10 +1,11 @@
-// The value of a table's key, and the versions of a domain's key with their metadata.
+// The versions of a domain's key with their metadata, and downloads.
 
 import * as api from './api.js';
 import { bytes, counted, fileName, time, visible } from './format.js';
 import { Confirm, errorMessage } from './components.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { Preview } from './preview.js';
+import { may } from './rights.js';
 
 const VERSIONS = 100;
 
@@ -12,7 +13,7 @@ const VERSIONS = 100;
 const AUTO_PREVIEWS = 10;
 export const MAX_AUTO_PREVIEW_BYTES = 4 * 2 ** 20;
 
-function download(data, name) {
+export function download(data, name) {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
   link.download = name;
@@ -36,18 +37,6 @@ export function Download({ path, read, kind = 'quiet' }) {
   return html`
     <button type="button" class=${kind} aria-disabled=${isBusy} onClick=${start}>${isBusy ? 'Downloading …' : 'Download'}</button>
     ${error && html`<span role="status" data-state="failed">${errorMessage(error)}</span>`}`;
-}
-
-export function TableValue({ path, version, blob, error }) {
-  if (!blob) return html`<p role="status">${error ? errorMessage(error) : version === 0 ? 'This key has no value.' : 'Loading …'}</p>`;
-  return html`
-    <p role="status">Version ${version}</p>
-    <div class="values">
-      <div key=${`${path} ${version}`}>
-        <p><span class="dim">${bytes(blob.size)}</span><${Download} path=${path} read=${() => blob} /></p>
-        <${Preview} read=${(maxBytes) => blob.slice(0, maxBytes)} />
-      </div>
-    </div>`;
 }
 
 function Metadata({ version: { id, size, sha256, metadata: { type, encoding, disposition, user = {} } = {} } }) {
@@ -77,10 +66,11 @@ function Version({ domain, path, version, isNewest, isRecent, onErased }) {
         <span class="dim">${[bytes(version.size), type, encoding].filter(Boolean).join(', ')}</span>
         ${!showsPreview && html`<button type="button" class="quiet" onClick=${() => setShowsPreview(true)}>Preview</button>`}
         <${Download} path=${path} read=${() => api.storedBytes(domain, path, version)} />
-        <${Confirm} label="Erase version" kind="quiet" isDangerous action=${erase}>
-          Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
-          Backups need <a href="/page/guide.html?operations/erase" target="_blank">a further step</a>.
-        <//>
+        ${may('admin', domain) && html`
+          <${Confirm} label="Erase version" kind="quiet" isDangerous action=${erase}>
+            Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
+            Backups need <a href="/page/guide.html?operations/erase" target="_blank">a further step</a>.
+          <//>`}
       </p>
       ${showsPreview && html`<${Preview} type=${type} read=${(maxBytes, signal) => api.decodedBytes(domain, path, version, maxBytes, signal)} />`}
       <${Metadata} version=${version} />
