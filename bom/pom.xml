@@ -36,7 +36,7 @@
     <!-- Placeholder until the project has a public address. scripts/publish refuses it. -->
     <project.address>https://ringo.example/ringo</project.address>
 
-    <!-- Before raising one of these, read docs/decisions/0001-akka-version.md. -->
+    <!-- Before raising one of these, read docs/design/code.md#akka. -->
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>

@@ -262,6 +262,7 @@
           <include>guides/*.md</include>
           <include>operations/*.md</include>
           <include>reference/*.md</include>
+          <include>design/*.md</include>
           <include>internals/*.md</include>
         </includes>
       </resource>

@@ -13,8 +13,7 @@ const page = name => ({
   text: /^# (.*)$/m.exec(read(name + '.md'))[1],
   link: '/' + name.replace(/README$/, ''),
 })
-const group = (text, pages, more = []) => ({ text, items: [...pages.map(page), ...more] })
-const decisions = readdirSync(resolve(root, 'docs/decisions')).map(file => 'docs/decisions/' + file.replace('.md', ''))
+const group = (text, pages) => ({ text, items: pages.map(page) })
 
 /** The sections of the table of contents, each with the pages that it links to. */
 const sections = read('docs/README.md').split(/^## /m).slice(1).map(section =>
@@ -113,7 +112,7 @@ export default defineConfig({
       options: {
         // Exclude contributor pages from the search index.
         _render: (text, env, markdown) =>
-          /^(CHANGELOG|docs\/decisions)/.test(env.relativePath) ? '' : markdown.render(text, env),
+          /^(CHANGELOG|docs\/design)/.test(env.relativePath) ? '' : markdown.render(text, env),
       },
     },
     outline: [2, 3],
@@ -121,7 +120,7 @@ export default defineConfig({
       page('README'),
       page('docs/README'),
       ...sections,
-      group('Contributors', ['CONTRIBUTING', 'SECURITY', 'CHANGELOG'], [{ ...group('Decisions', decisions), collapsed: true }]),
+      group('Contributors', ['CONTRIBUTING', 'SECURITY', 'CHANGELOG']),
     ],
   },
 })

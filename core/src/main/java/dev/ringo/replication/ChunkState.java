@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * What the metadata log knows about a chunk, like a partition's registration in Kafka. Immutable.
- * See {@code docs/decisions/0055-in-sync-replicas.md}.
+ * See {@code docs/design/replication.md#in-sync-replicas}.
  *
  * @param epoch of the only owner that may change this state. Any other change increases it
  * @param version the number of the changes in this epoch

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * The erasure coding of a closed chunk. Each of its k + 2 replicas has the whole log, and one
  * slot's fragment of every blob. A replica's slot follows from its id, so it never changes, and
- * needs no message. See {@code docs/decisions/0064-erasure-coding.md}.
+ * needs no message. See {@code docs/design/placement.md#erasure-coding}.
  *
  * @param originals the replicas from before the conversion, which have the first slots
  * @param whole those of them that are still listed, and must still keep their whole blobs

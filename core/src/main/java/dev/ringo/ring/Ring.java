@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
  * a chunk's replicas. A pure function of the nodes, so that every member computes the same ring.
  * Thread-safe. Consistent hashing (Karger et al. 1997) with tokens and bounded loads (Mirrokni,
  * Thorup, Zadimoghaddam 2018): once a node has its share of the shards, further ones go to other
- * nodes. Zones, capacities and full nodes affect replicas, but not owners (decision 49).
+ * nodes. Zones, capacities and full nodes affect replicas, but not owners. See {@code
+ * docs/design/placement.md}.
  */
 public final class Ring {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The balance of the ring, and the number of replicas that a change of the members moves, over
- * random rings of 3 to 100 nodes with 64 tokens each. docs/decisions/0003-ring.md has the results.
+ * random rings of 3 to 100 nodes with 64 tokens each. See docs/design/placement.md#the-ring.
  */
 @Tag("nightly")
 class RingBalanceTest {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a node's directories for each of its actor systems, and tells a broken data disk from a
- * replaced one. See {@code docs/decisions/0056-broken-disks.md}. One thread at a time.
+ * replaced one. See {@code docs/design/faults.md#broken-disks}. One thread at a time.
  */
 public final class NodeDisks {
 

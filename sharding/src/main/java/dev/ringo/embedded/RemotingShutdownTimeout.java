@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * cannot rejoin until its actor system has terminated.
  *
  * <p>Relies on the path of Akka's stream supervisors, and stops them all. So the time starts only
- * when the application's actors have stopped. See {@code docs/decisions/0025-public-akka-api.md}.
+ * when the application's actors have stopped. See {@code docs/design/code.md#only-the-public-api}.
  */
 final class RemotingShutdownTimeout {
 

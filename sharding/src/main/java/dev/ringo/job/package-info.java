@@ -1,5 +1,5 @@
 /**
  * Background jobs: the one life cycle, backoff and pacing of all maintenance on a node. See {@code
- * docs/decisions/0066-background-jobs.md}.
+ * docs/design/faults.md#background-jobs}.
  */
 package dev.ringo.job;

@@ -1,5 +1,5 @@
 /**
  * Both ends of {@code ringo mirror}: what a source offers, and how a standby takes it. See {@code
- * docs/decisions/0068-a-second-site.md}.
+ * docs/design/backup.md#the-mirror}.
  */
 package dev.ringo.standby;

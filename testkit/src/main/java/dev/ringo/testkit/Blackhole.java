@@ -11,7 +11,7 @@ import akka.remote.testkit.ThrottleMode;
 
 /**
  * Simulates a network partition with Artery's test mode, which has no public entry point within one
- * JVM. See {@code docs/decisions/0025-public-akka-api.md}.
+ * JVM. See {@code docs/design/code.md#only-the-public-api}.
  */
 final class Blackhole {
 

@@ -45,10 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks each point of the design card in {@code docs/internals/architecture.md} on a running
- * cluster.
- */
+/** Checks each point of the design card in {@code docs/design/code.md} on a running cluster. */
 @Tag("system")
 final class DesignCardTest {
 

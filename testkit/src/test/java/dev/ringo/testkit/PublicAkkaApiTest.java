@@ -42,7 +42,7 @@ final class PublicAkkaApiTest {
   private static final Pattern INTERNAL_NAME =
       Pattern.compile("\"/system/\\w|forName\\(\\s*\"akka\\.|\"akka\\.[\\w.]*\\w\\$|\"MODULE\\$\"");
 
-  /** The exceptions are explained in {@code docs/decisions/0025-public-akka-api.md}. */
+  /** The exceptions are explained in {@code docs/design/code.md#only-the-public-api}. */
   @ArchTest
   static void onlyTheRecordedExceptionsUseInternals(JavaClasses classes) {
     Map<String, List<String>> uses = new TreeMap<>();

@@ -2,7 +2,7 @@ package dev.ringo.metadata.image;
 
 import dev.ringo.format.CodecTag;
 
-/** Why a store is retired; see {@code docs/decisions/0056-broken-disks.md}. */
+/** Why a store is retired; see {@code docs/design/faults.md#broken-disks}. */
 public enum DiskFailure {
   @CodecTag(0)
   IO_ERROR("its disk returns errors"),

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * One member's part in the metadata log: it keeps a copy, sends requests to the leader, and votes
- * if it is chosen. It needs nothing from Akka Cluster. See {@code
- * docs/decisions/0053-metadata-log.md}.
+ * if it is chosen. It needs nothing from Akka Cluster. See {@code docs/design/metadata.md}.
  *
  * <p>Deterministic, and not thread-safe. Requests are only queued, so call {@link #advance} after
  * them, after a pending write, and by {@link #nextDueMillis}. Timeouts are checked once a second.

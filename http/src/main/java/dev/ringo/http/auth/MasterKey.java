@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key from which secret access keys are derived, so that they are stored nowhere (decision 44).
+ * The key from which secret access keys are derived, so that they are stored nowhere. See {@code
+ * docs/design/security.md#s3-signatures}.
  */
 final class MasterKey {
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Temporary credentials of a role. All but their secret is sealed in their session token, so no
- * node stores them. See {@code docs/decisions/0071-temporary-credentials.md}.
+ * node stores them. See {@code docs/design/security.md#temporary-credentials}.
  */
 public record Session(Credentials credentials, Claims claims, Optional<SessionPolicy> policy) {
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This member's view of the tokens in the metadata log. Thread-safe. See {@code
- * docs/decisions/0054-tokens.md} for when it may be relied on.
+ * docs/design/security.md#tokens} for when it may be relied on.
  */
 public final class Tokens implements Extension {
 

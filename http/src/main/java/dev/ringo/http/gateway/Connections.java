@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number of connections of all ports and the memory of their buffers, and chooses which
- * connections to shed (decision 65). A connection belongs to the share of the token that it last
- * used, and is <i>pending</i> before. Addresses play no part, because clients share those of
- * proxies. Thread-safe.
+ * connections to shed (see {@code docs/design/security.md#untrusted-clients}). A connection belongs
+ * to the share of the token that it last used, and is <i>pending</i> before. Addresses play no
+ * part, because clients share those of proxies. Thread-safe.
  */
 final class Connections {
 

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's access to the metadata log; see {@code docs/decisions/0053-metadata-log.md}. Client
- * members have the whole image too. Stages complete on the default dispatcher. Thread-safe.
+ * This member's access to the metadata log; see {@code docs/design/metadata.md}. Client members
+ * have the whole image too. Stages complete on the default dispatcher. Thread-safe.
  */
 public final class MetadataLog implements Extension {
   /** Explains a failure while {@link #isInMinority}. */

@@ -9,7 +9,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Reads which member cannot reach which. Uses Akka's internal API, read-only: the public cluster
  * state names the unreachable members but not their observers, and a partial network partition
- * cannot be resolved without them. See {@code docs/decisions/0025-public-akka-api.md}.
+ * cannot be resolved without them. See {@code docs/design/code.md#only-the-public-api}.
  */
 final class UnreachableLinks {
 

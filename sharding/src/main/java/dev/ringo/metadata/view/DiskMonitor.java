@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Downs this member when one of its disks is broken, and retires its store if that is the data
- * disk. See {@code docs/decisions/0056-broken-disks.md}. Thread-safe.
+ * disk. See {@code docs/design/faults.md#broken-disks}. Thread-safe.
  */
 public final class DiskMonitor {
 

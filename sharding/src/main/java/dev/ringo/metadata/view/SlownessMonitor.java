@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the {@link SlownessRule} to this store once a second, and records changes in the metadata
  * log. A store's latency is that of its disk plus the round trip to its nearest peer, so a slow
- * link or CPU counts too. See {@code docs/decisions/0060-slow-stores.md}.
+ * link or CPU counts too. See {@code docs/design/faults.md#slow-stores-and-planned-stops}.
  */
 public final class SlownessMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(SlownessMonitor.class);
