@@ -56,7 +56,7 @@ test('a name that exists is refused, and nothing of it changes', async (t) => {
   const page = await openAt(t, '/#/');
   for (const name of ['taken', 'events', 'taken-table']) {
     for (const kind of ['bucket', 'domain', 'table']) {
-      assert.match(await (await prepare(page, kind, name, '1'))(), /already exists|has this name/, `${kind} ${name}`);
+      assert.match(await (await prepare(page, kind, name, '1'))(), /already exists/, `${kind} ${name}`);
     }
     assert.equal(await quotaOf(name), undefined);
   }

@@ -13,6 +13,16 @@ import { creatableNames, may } from './rights.js';
 const BUCKET_NAME = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 
 /**
+ * Rewords the errors for a name that another kind has, which are written for reads and writes.
+ *
+ * @param {api.ApiError} error
+ */
+function explain(error) {
+  if (error.code === 'is-a-domain') throw new api.ApiError('A bucket or domain with this name already exists.');
+  throw ['is-a-table', 'NoSuchBucket'].includes(error.code) ? new api.ApiError('A table with this name already exists.') : error;
+}
+
+/**
  * @param {string} path
  * @param {Fields} fields
  */
@@ -24,7 +34,7 @@ async function createBucket(path, { replicas, versioning, lock, quota }) {
   }
   // Without the condition, S3 reports success for an existing bucket, whose settings would then be changed.
   const headers = { 'Ringo-Command': 's3', 'If-None-Match': '*', 'x-amz-bucket-object-lock-enabled': `${lock.checked}` };
-  await api.send(`/mon/s3/${path}/`, { method: 'PUT', headers }, api.WRITE_TIMEOUT_MS);
+  await api.send(`/mon/s3/${path}/`, { method: 'PUT', headers }, api.WRITE_TIMEOUT_MS).catch(explain);
   try {
     if (versioning.checked) await setVersioning({ path }, 'Enabled');
     if (quota.value) await api.setQuota(path, quota.value);
@@ -55,11 +65,7 @@ async function create(fields) {
     isTable && partitions.value && `partitions=${partitions.value}`,
     !isTable && noindex.checked && 'noindex',
   ].filter(Boolean);
-  const fewer = await (isTable ? api.createTable : api.createDomain)(path, options).catch((error) => {
-    // The gateway's own message advises another path of the API.
-    const other = error.code === 'is-a-table' ? 'table' : error.code === 'is-a-domain' && 'bucket or domain';
-    throw other ? new api.ApiError(`A ${other} with this name already exists.`) : error;
-  });
+  const fewer = await (isTable ? api.createTable : api.createDomain)(path, options).catch(explain);
   return typeof fewer === 'string' ? `Created with ${fewer} replicas: there are too few nodes.` : 'Created.';
 }
 

@@ -146,7 +146,7 @@ export function Settings(props) {
     <//>
     <section class="setting" aria-label="Tags"><h3>Tags</h3><${Tags} ...${props} /></section>
     <${Storage} domain=${bucket} />
-    ${may('admin', bucket) && html`<section class="setting" aria-label="Delete">
+    ${may('store', bucket) && html`<section class="setting" aria-label="Delete">
       <h3>Delete</h3>
       <p>Only a bucket without objects, versions and delete markers can be deleted.</p>
       <${Confirm} label="Delete bucket" kind="quiet" isDangerous action=${remove}>Delete <bdi>${bucket.domain}</bdi> and its settings? This is refused unless it is empty.<//>

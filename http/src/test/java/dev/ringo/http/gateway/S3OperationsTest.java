@@ -143,9 +143,9 @@ final class S3OperationsTest {
         "<CreateBucketConfiguration><LocationConstraint>north</LocationConstraint></CreateBucketConfiguration>";
     assertError("InvalidBucketName", send(ADMIN, "PUT", "/Upper", ""));
     assertError("BucketAlreadyOwnedByYou", send(ADMIN, "PUT", "/plain", region));
-    assertError("BucketAlreadyOwnedByYou", send(ADMIN, "PUT", "/plain", "", "If-None-Match", "*"));
-    assertError("InvalidArgument", send(ADMIN, "PUT", "/brief", "", "If-None-Match", "\"a\""));
-    ok(send(ADMIN, "PUT", "/brief", region, "If-None-Match", "*"));
+    assertError("BucketAlreadyOwnedByYou", send(ADMIN, "PUT", "/plain", "", "If-None-Match: *"));
+    assertError("InvalidArgument", send(ADMIN, "PUT", "/brief", "", "If-None-Match: \"a\""));
+    ok(send(ADMIN, "PUT", "/brief", region, "If-None-Match: *"));
     put("/brief?tagging", TAGGING);
     put("/brief/key", "value");
     put("/brief", region);
