@@ -12,7 +12,7 @@ import { Nodes } from './nodes.js';
 import { Overview } from './overview.js';
 import { usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
-import { Health } from './health.js';
+import { Health, stateOf } from './health.js';
 import { administersCluster, caller, setCaller } from './rights.js';
 import * as session from './session.js';
 import { SignIn, isReturning } from './sign-in.js';
@@ -45,9 +45,9 @@ function Cluster({ health, onChoose }) {
   return html`
     ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
     ${health.value && html`<${Overview} health=${health.value} />`}
-    ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${onChoose} />`}
+    <${Nodes} nodes=${nodes.value} error=${nodes.error} health=${health.value} load=${minute.value} onChoose=${onChoose} />
     <${Jobs} />
-    ${hour.value && html`<${Charts} nodes=${hour.value} />`}`;
+    <${Charts} nodes=${hour.value} error=${hour.error} />`;
 }
 
 function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode }) {
@@ -64,7 +64,7 @@ function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode
 function Page({ route }) {
   const [node, setNode] = useState(null);
   const health = usePoll(api.health, 2000);
-  const state = health.value?.state ?? 'ok';
+  const state = health.value ? stateOf(health.value) : 'ok';
   useEffect(() => { document.title = state === 'ok' ? 'Ringo' : `${state} – Ringo`; }, [state]);
   const choose = (name) => {
     setNode(name);

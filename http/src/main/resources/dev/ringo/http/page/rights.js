@@ -26,9 +26,9 @@ const ACTIONS = {
   write: ['write', false],
   /** Destroy a version or a delete marker in a bucket that has or had versioning. */
   purge: ['purge', false],
-  /** Erase, create or delete a domain, or change the settings that a mirror copies. */
+  /** Erase, create a domain, or change the settings that a mirror copies. */
   admin: ['admin', false],
-  /** Change how this cluster stores a domain: its replicas and its erasure coding. */
+  /** Change how this cluster stores a domain: set its replicas or its erasure coding, or delete it. */
   store: ['admin', true],
 };
 
