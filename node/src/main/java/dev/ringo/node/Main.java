@@ -20,6 +20,7 @@ import dev.ringo.node.cli.domain.DomainCommands;
 import dev.ringo.node.cli.domain.QuotaCommand;
 import dev.ringo.node.cli.domain.ReplicasCommand;
 import dev.ringo.node.cli.domain.RetentionCommands;
+import dev.ringo.node.cli.domain.RollbackCommand;
 import dev.ringo.node.cli.domain.VersionsCommand;
 import dev.ringo.node.cli.files.DirectoryCommands;
 import dev.ringo.node.cli.files.VerifyCommand;
@@ -97,7 +98,7 @@ public final class Main {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Run nodes", "start start-nodes setup-disks create-node invite config"),
-          new Group("Read and write", "put get head versions ls keys rm table"),
+          new Group("Read and write", "put get head versions ls keys rm rollback table"),
           new Group(
               "Manage domains and access",
               "create domains replicas coding compression quota retention delete erase erasures token"),
@@ -204,6 +205,7 @@ public final class Main {
       case "coding" -> method(CodingCommand.class, name);
       case "jobs" -> method(JobsCommand.class, name);
       case "subscriptions" -> method(SubscriptionsCommand.class, name);
+      case "rollback" -> method(RollbackCommand.class, name);
       case "quota" -> method(QuotaCommand.class, name);
       case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(VersionsCommand.class, name);

@@ -102,6 +102,11 @@ public final class ObjectStore {
     return new MultipartUploads(system, this, bucket);
   }
 
+  /** Prepares a search for the keys that have changed after the second of a time. */
+  public ChangedKeys changedSince(Bucket bucket, Instant time) {
+    return new ChangedKeys(system, catalog, log, bucket, time);
+  }
+
   public ObjectLocks locks() {
     return new ObjectLocks(clock, this);
   }

@@ -13,6 +13,7 @@ import dev.ringo.metadata.image.DomainRecord.ChangePolicy;
 import dev.ringo.metadata.image.DomainRecord.CreateDomain;
 import dev.ringo.metadata.image.DomainRecord.DeleteDomain;
 import dev.ringo.metadata.image.DomainRecord.SetReplicaCount;
+import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.NodeRpc;
@@ -66,6 +67,11 @@ public final class Catalog extends CatalogView {
     this.clock = clock;
     this.publisher = new ChunkPublisher(system, log, rpc);
     log.subscribe(this::apply);
+  }
+
+  /** Returns the erasures in this node's image. */
+  public ErasuresImage erasures() {
+    return log.image().erasures();
   }
 
   /** See {@link MetadataLog#isInMinority}. */

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.search.EntrySummary.Role;
 import dev.ringo.objects.search.KeySearch.Order;
@@ -201,6 +202,43 @@ public final class KeyHistory {
                     : newest(new EntryFilter.CreatedBy(marker.entry().seconds()))
                         .thenApply(older -> older.map(Match::position).orElse(0L)))
         .thenApply(Positions.ALL::upTo);
+  }
+
+  /**
+   * Returns the versions with content that have ended and are still in the log, from a position on:
+   * the first {@code max} of them, or else all.
+   */
+  public CompletionStage<List<ObjectVersion>> ended(long from, int max) {
+    return page(search(VERSIONS, Positions.ALL.from(from), Order.OLDEST_FIRST, DomainIndex.MAX_IDS))
+        .thenCompose(
+            page ->
+                endedAmong(
+                        page.list().stream().filter(it -> it.summary().hasContent()).toList(), max)
+                    .thenCompose(
+                        found ->
+                            found.size() == max || page.next() == 0
+                                ? completedFuture(found)
+                                : ended(page.next(), max - found.size())
+                                    .thenApply(
+                                        rest ->
+                                            Stream.concat(found.stream(), rest.stream())
+                                                .toList())));
+  }
+
+  /** Judges by origins, so an entry that a restore has repeated counts as live if its twin is. */
+  private CompletionStage<List<ObjectVersion>> endedAmong(List<Match> creations, int max) {
+    if (creations.isEmpty()) {
+      return completedFuture(List.of());
+    }
+    List<LiveEntry> all =
+        creations.stream().map(it -> new LiveEntry(key, it, List.of(it))).toList();
+    return withOrigins(all.stream().map(LiveEntry::origin).toList())
+        .thenApply(live -> live.stream().map(LiveEntry::origin).collect(Collectors.toSet()))
+        .thenCompose(
+            live ->
+                index.describe(
+                    all.stream().filter(it -> !live.contains(it.origin())).limit(max).toList()))
+        .thenApply(ended -> ended.stream().map(DomainIndex.Described::version).toList());
   }
 
   /** Returns the position of the entry with an id, live or not. */

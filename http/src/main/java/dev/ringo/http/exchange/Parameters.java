@@ -33,6 +33,9 @@ import java.util.function.Function;
  */
 public final class Parameters {
 
+  public static final String TIME_FORMAT =
+      "a time like 2026-12-01T08:00:00Z, or seconds since 1970";
+
   /** Maximum number of digits that always fit into a long. */
   private static final int MAX_DIGITS = 18;
 
@@ -233,11 +236,12 @@ public final class Parameters {
 
   /** Parses a time, in RFC 3339 or in seconds since 1970. */
   public Optional<Instant> time(String name) {
-    return read(
-        name,
-        latin1(name),
-        text -> number(text).map(Parameters::instant).or(() -> instant(text)),
-        "a time like 2026-12-01T08:00:00Z, or seconds since 1970");
+    return read(name, latin1(name), Parameters::parseTime, TIME_FORMAT);
+  }
+
+  /** Parses a time in the {@link #TIME_FORMAT}; empty for any other text. */
+  public static Optional<Instant> parseTime(String text) {
+    return number(text).map(Parameters::instant).or(() -> instant(text));
   }
 
   /** Returns the time that a put gives to its value. */

@@ -23,6 +23,7 @@ import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.signing.RequestHead;
 import dev.ringo.http.s3.signing.SignatureV4;
 import dev.ringo.http.s3.signing.VerifiedBody;
+import dev.ringo.objects.VersionId;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,8 +107,7 @@ record S3Bridge(
       throw request.denied(operation.permission().orElseThrow());
     }
     if (operation.name().equals("GetObject") && request.parameter("share").isPresent()) {
-      return completedFuture(
-          Replies.ok(Map.of("url", share(request, head))).addHeader(Replies.NO_STORE));
+      return share(operation, request, head, id);
     }
     return operation
         .run(request, id)
@@ -139,8 +139,31 @@ record S3Bridge(
     return new RequestHead(line.method(), line.rawPath(), line.path(), parameters, headers);
   }
 
+  /**
+   * Replies with a link. The next put without versioning becomes the version "null" in its turn, so
+   * a link to that one names the id of its entry instead, which reads nothing once it is replaced.
+   */
+  private CompletionStage<HttpResponse> share(
+      S3Operation get, S3Request request, RequestHead head, String id) {
+    Optional<String> version = request.parameter("versionId");
+    if (!version.equals(Optional.of(VersionId.NULL.toString()))) {
+      return completedFuture(link(request, head, version));
+    }
+    return get.run(request.withMethod("HEAD"), id)
+        .thenApply(
+            reply ->
+                reply
+                    .getAttribute(S3Operation.READ_ENTRY)
+                    .map(entry -> link(request, head, Optional.of(entry.toString())))
+                    .orElse(reply));
+  }
+
+  private HttpResponse link(S3Request request, RequestHead head, Optional<String> version) {
+    return Replies.ok(Map.of("url", presign(request, head, version))).addHeader(Replies.NO_STORE);
+  }
+
   /** Returns a presigned URL with the caller's own access key. */
-  private String share(S3Request request, RequestHead head) {
+  private String presign(S3Request request, RequestHead head, Optional<String> version) {
     Duration validity =
         request
             .parameter("share")
@@ -181,7 +204,7 @@ record S3Bridge(
                 .toLowerCase(Locale.ROOT)
                 .replaceFirst(endpoint.startsWith("https") ? ":443$" : ":80$", ""));
     Map<String, String> parameters = new HashMap<>();
-    request.parameter("versionId").ifPresent(id -> parameters.put("versionId", id));
+    version.ifPresent(id -> parameters.put("versionId", id));
     key.sessionToken().ifPresent(token -> parameters.put("X-Amz-Security-Token", token));
     return SignatureV4.presign(
         origin, head.path(), parameters, key.keyId(), key.secret(), validity);

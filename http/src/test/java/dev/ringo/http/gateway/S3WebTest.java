@@ -44,6 +44,7 @@ final class S3WebTest {
   private static final SdkSigner ADMIN = new SdkSigner("admin-token-file", "s".repeat(32));
   private static final String BEARER = "Authorization: Bearer " + ADMIN.secret();
   private static final String BRIDGE = "Ringo-Command: s3";
+  private static final String VERSIONING = RollbackTest.versioning("Enabled");
   private static final String ORIGIN = "Origin: https://app.example.com";
   private static final String POLICY =
       "{'Statement':{'Effect':'Allow','Principal':'*','Action':'s3:GetObject','Resource':'arn:aws:s3:::web/open/*'}}"
@@ -215,7 +216,13 @@ final class S3WebTest {
   @Test
   void aKeyPrefixOpensOnlyItsObjectsAndTheirListings() throws Exception {
     Set<String> listings =
-        Set.of("GET /B", "GET /B?list-type=2", "GET /B?versions", "GET /B?uploads");
+        Set.of(
+            "GET /B",
+            "GET /B?list-type=2",
+            "GET /B?versions",
+            "GET /B?uploads",
+            "GET /B?rollback",
+            "POST /B?rollback");
     for (Permission granted : Permission.values()) {
       String name = "prefix-" + granted;
       String source = granted == Permission.READ ? "," : "&read=";
@@ -667,6 +674,111 @@ final class S3WebTest {
             .get("url")
             .asText();
     assertThat(unsigned("GET", url, "").text()).isEqualTo("private");
+  }
+
+  private static JsonNode bridge(String method, String target) throws IOException {
+    Reply reply = node.send(method, "/mon/s3" + target, "", BEARER, BRIDGE);
+    assertThat(reply.status()).as(reply::text).isEqualTo(200);
+    return new ObjectMapper().readTree(reply.text());
+  }
+
+  @Test
+  void aLinkToTheNullVersionNeverGivesItsSuccessor() throws IOException {
+    admin("PUT", "/links", "");
+    admin("PUT", "/links/k", "shared");
+    String share = "/links/k?versionId=null&share=1h&endpoint=http://localhost";
+    String url = bridge("GET", share).get("url").asText();
+    assertThat(unsigned("GET", url, "").text()).isEqualTo("shared");
+
+    admin("PUT", "/links/k", "private");
+    assertThat(unsigned("GET", url, "").text()).contains("NoSuchVersion");
+    assertThat(unsigned("GET", url.replaceFirst("versionId=\\w+", "versionId=null"), "").status())
+        .isEqualTo(403);
+    assertThat(node.send("GET", "/mon/s3" + share, "", BEARER, BRIDGE, "If-Match: old").status())
+        .isEqualTo(412);
+    admin("DELETE", "/links/k", "");
+    assertThat(node.send("GET", "/mon/s3" + share, "", BEARER, BRIDGE).status()).isEqualTo(404);
+  }
+
+  private static void putInParts(String object, String... parts) {
+    String created = admin("POST", object + "?uploads", "").text();
+    String upload = object + "?uploadId=" + created.replaceAll("(?s).*<UploadId>|</Up.*", "");
+    StringBuilder list = new StringBuilder("<CompleteMultipartUpload>");
+    for (int number = 1; number <= parts.length; number++) {
+      Reply part = admin("PUT", upload + "&partNumber=" + number, parts[number - 1]);
+      list.append(
+          "<Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part>"
+              .formatted(number, part.header("etag").orElseThrow()));
+    }
+    admin("POST", upload, list + "</CompleteMultipartUpload>");
+  }
+
+  private static boolean isOnDisk(String text) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "versioned"})
+  void deletedAndOverwrittenContentIsFoundAndErasedFromTheFiles(String kind) throws IOException {
+    String bucket = "/erase-" + kind;
+    String key = bucket + "/k";
+    admin("PUT", bucket, "");
+    if (kind.equals("versioned")) {
+      admin("PUT", bucket + "?versioning", VERSIONING);
+      admin("PUT", key, "older");
+    }
+    List<String> secrets = List.of(kind + "-small", kind + "-large", kind + "-part");
+    List<Runnable> puts =
+        List.of(
+            () -> admin("PUT", key, secrets.get(0)),
+            () -> admin("PUT", key, secrets.get(1).repeat(30_000)),
+            () -> putInParts(key, secrets.get(2)));
+    for (Runnable put : puts) {
+      put.run();
+      admin("HEAD", key, "")
+          .header("x-amz-version-id")
+          .ifPresent(id -> admin("DELETE", key + "?versionId=" + id, ""));
+    }
+    admin("PUT", key, "current");
+    String versions = admin("GET", bucket + "?versions", "").text();
+    node.eventually(() -> assertThat(secrets).allMatch(S3WebTest::isOnDisk));
+
+    JsonNode deleted = bridge("GET", key + "?deleted").get("versions");
+    assertThat(deleted).hasSize(3);
+    for (JsonNode version : deleted) {
+      String erasure = "/mon/versions" + key + "?version=" + version.get("id").asText();
+      assertThat(node.send("DELETE", erasure, "", BEARER).status()).isEqualTo(200);
+    }
+    node.eventually(() -> assertThat(secrets).noneMatch(S3WebTest::isOnDisk));
+    assertThat(bridge("GET", key + "?deleted").get("versions")).isEmpty();
+    assertThat(admin("GET", bucket + "?versions", "").text()).isEqualTo(versions);
+    assertThat(admin("GET", key, "").text()).isEqualTo("current");
+  }
+
+  @Test
+  void aRollbackRestoresAnObjectOfSeveralPartsOnce() throws IOException {
+    String part = "p".repeat(5 << 20);
+    admin("PUT", "/undo-parts", "");
+    admin("PUT", "/undo-parts?versioning", VERSIONING);
+    putInParts("/undo-parts/k", part, "end");
+    Reply before = admin("HEAD", "/undo-parts/k", "");
+    String rollback = "/undo-parts?rollback&to=" + RollbackTest.endSecond(node);
+    admin("PUT", "/undo-parts/k", "accident");
+
+    assertThat(bridge("POST", rollback).findValuesAsText("action")).containsExactly("restore");
+    Reply after = admin("GET", "/undo-parts/k", "");
+    assertThat(after.text().equals(part + "end")).isTrue();
+    assertThat(after.header("etag")).isEqualTo(before.header("etag"));
+    assertThat(bridge("POST", rollback).get("keys")).isEmpty();
   }
 
   @Test

@@ -81,6 +81,8 @@ public final class Reply {
   static String code(String error) {
     if (error.startsWith("\"")) {
       return Failure.codeOfOriginal(message(error)).orElse("");
+    } else if (error.startsWith("<?xml")) {
+      return error.replaceAll("(?s).*<Code>|</Code>.*", "");
     }
     return error.startsWith("{") ? as(error, Problem.class).code().orElse("") : "";
   }
@@ -96,7 +98,7 @@ public final class Reply {
 
   private static CommandFailure classify(String code, String message, boolean isTransient) {
     return switch (code) {
-      case "no-such-domain" ->
+      case "no-such-domain", "NoSuchBucket" ->
           CommandFailure.notFound(
               "there is no such domain: list domains with 'ringo ls', or create one with 'ringo"
                   + " create'");
@@ -111,7 +113,7 @@ public final class Reply {
       case "no-such-key" ->
           CommandFailure.notFound("the key has no values, or was deleted: see 'ringo versions'");
       case "version-conflict", "key-exists", "token-exists" -> CommandFailure.conflict(message);
-      case "bad-parameter" -> CommandFailure.usage(message);
+      case "bad-parameter", "InvalidArgument" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);
       case "expired" -> CommandFailure.failed(message + " (--skip-expired)");

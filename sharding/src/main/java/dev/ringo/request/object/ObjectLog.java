@@ -50,6 +50,7 @@ import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.read.KeyPage;
 import dev.ringo.request.Deadlines;
+import dev.ringo.request.EventTimes;
 import dev.ringo.request.Paged;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.read.KeyIndexes;
@@ -224,6 +225,13 @@ public final class ObjectLog {
   /** Returns the heads of some entries from a position on, without delaying compaction. */
   public CompletionStage<ScanResult> heads(DomainName domain, ScanCursor from, int max) {
     return scans.unrecordedHeads(domain, Scan.of(from), max, options.skippingExpired());
+  }
+
+  /** Like {@link #heads}, for the entries that have arrived since a time. */
+  public CompletionStage<ScanResult> headsSince(
+      DomainName domain, Scan scan, Instant time, int max) {
+    GetOptions since = EventTimes.ignore(options.since(time), view.formatVersion());
+    return scans.unrecordedHeads(domain, scan, max, since.skippingExpired());
   }
 
   /** Returns the keys of some of the first entries of a chunk, without delaying compaction. */

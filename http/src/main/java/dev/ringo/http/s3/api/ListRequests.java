@@ -7,6 +7,8 @@ import dev.ringo.bucket.ListQuery;
 import dev.ringo.bucket.ObjectPage;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.reply.DeletedVersionsReply;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.XmlWriter;
 import dev.ringo.model.Codec;
@@ -14,6 +16,7 @@ import dev.ringo.model.CodecException;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -41,6 +44,15 @@ record ListRequests(ObjectStore store, ByteBudget replies) {
                               .end());
               return finish(xml, page, encoding);
             });
+  }
+
+  /** Lists the first of a key's ended versions that an erasure would remove from the disks. */
+  CompletionStage<HttpResponse> deleted(S3Request request, Bucket bucket) {
+    byte[] key = request.key().getBytes(StandardCharsets.UTF_8);
+    return store
+        .log()
+        .query(bucket.name(), key, history -> history.ended(1, MAX_KEYS + 1))
+        .thenApply(ended -> Replies.ok(DeletedVersionsReply.of(ended, MAX_KEYS)));
   }
 
   CompletionStage<HttpResponse> objectsV2(S3Request request, Bucket bucket) {

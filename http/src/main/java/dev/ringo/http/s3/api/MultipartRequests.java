@@ -70,6 +70,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
 
   CompletionStage<HttpResponse> putPart(S3Request request, Bucket bucket) {
     int number = Arguments.partNumber(request.parameter("partNumber").orElse(""));
+    Segments.checkRequestSize(request.body().maxLength());
     return find(store.uploads(bucket), request, Permission.WRITE)
         .thenCompose(
             upload ->
@@ -120,6 +121,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
 
   private CompletionStage<HttpResponse> copyRange(
       CopySource source, ByteRange range, Bucket bucket, Upload upload, int number) {
+    Segments.checkRequestSize(range.length());
     return new CopyContent(context, source, range, algorithmOf(upload))
         .store(
             bucket.name(),

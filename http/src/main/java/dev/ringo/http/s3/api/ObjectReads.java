@@ -16,6 +16,7 @@ import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.XmlWriter;
 import dev.ringo.model.Value;
@@ -96,7 +97,9 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
                         part ->
                             reply(request, object, part)
                                 .addHeaders(expiration(request, bucket, object.version()))
-                                .addHeaders(S3Replies.version(bucket, object.version().id()))))
+                                .addHeaders(S3Replies.version(bucket, object.version().id()))
+                                .addAttribute(
+                                    S3Operation.READ_ENTRY, object.version().entry().origin())))
         .thenCompose(
             reply ->
                 FailedDownloads.check(

@@ -31,6 +31,7 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     WriteOptions options = Conditions.ofWrite(request);
     NewObject object = new NewObject(bucket, request.key(), metadata, options);
     S3Body body = request.body();
+    Segments.checkRequestSize(body.maxLength());
     return Segments.areNeeded(context, body.maxLength())
         ? SplitWrite.ofObject(
                 store,
@@ -90,22 +91,21 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     store.log().checkLimits(bucket.name(), metadata);
     return store
         .checkPut(bucket, request.key(), options)
-        .thenCompose(allowed -> copy(source, object, algorithm));
+        .thenAccept(allowed -> Segments.checkRequestSize(original.size()))
+        .thenCompose(
+            allowed -> SlowReply.ofCopy(copy(source, object, algorithm), context.materializer()))
+        .thenApply(it -> it.addHeaders(source.headers()));
   }
 
-  private CompletionStage<HttpResponse> copy(
+  /** Stores a copy of a whole version of any size. */
+  CompletionStage<HttpResponse> copy(
       CopySource source, NewObject object, Optional<ChecksumAlgorithm> algorithm) {
     ByteRange all = new ByteRange(0, source.version().size());
-    CompletionStage<HttpResponse> reply =
-        new CopyContent(context, source, all, algorithm)
-            .store(
-                object.bucket().name(),
-                (content, digests) ->
-                    write(object, content, digests).thenApply(ObjectWrites::copied),
-                cutter ->
-                    SplitWrite.ofObject(store, object, cutter).thenApply(ObjectWrites::copied));
-    return SlowReply.ofCopy(reply, context.materializer())
-        .thenApply(it -> it.addHeaders(source.headers()));
+    return new CopyContent(context, source, all, algorithm)
+        .store(
+            object.bucket().name(),
+            (content, digests) -> write(object, content, digests).thenApply(ObjectWrites::copied),
+            cutter -> SplitWrite.ofObject(store, object, cutter).thenApply(ObjectWrites::copied));
   }
 
   private static boolean replaces(S3Request request, String directive) {

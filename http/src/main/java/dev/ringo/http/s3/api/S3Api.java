@@ -43,6 +43,7 @@ public final class S3Api implements S3Handler {
   private final DiskEncryption encryption;
   private final AclRequests acls;
   private final RuleRequests rules;
+  private final RollbackRequests rollbacks;
 
   /** Creates the API with the options of its reads, given their timeout. */
   S3Api(GatewayContext context, DiskEncryption encryption, Function<Duration, GetOptions> options) {
@@ -64,6 +65,7 @@ public final class S3Api implements S3Handler {
     this.tags = new TagRequests(writer);
     this.acls = new AclRequests(store);
     this.rules = new RuleRequests(writer.buckets());
+    this.rollbacks = new RollbackRequests(context, writer);
   }
 
   @Override
@@ -132,6 +134,8 @@ public final class S3Api implements S3Handler {
       case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);
       case LISTEN_BUCKET_NOTIFICATION ->
           inBucket((request, bucket) -> BucketEvents.listen(bucket, request.parameters(), context));
+      case PLAN_ROLLBACK, ROLLBACK -> inBucket(rollbacks::serve);
+      case LIST_DELETED_VERSIONS -> inBucket(listings::deleted);
       case PUT_OBJECT -> withinQuota(writes::put);
       case COPY_OBJECT -> withinQuota(writes::copy);
       case CREATE_MULTIPART_UPLOAD -> withinQuota(multipart::create);

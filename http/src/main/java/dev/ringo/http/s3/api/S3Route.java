@@ -50,6 +50,8 @@ enum S3Route {
   LIST_OBJECTS_V2(READ, bucket("GET", "list-type")),
   LIST_OBJECT_VERSIONS(READ, bucket("GET", "versions")),
   LISTEN_BUCKET_NOTIFICATION(READ, bucket("GET", "events")),
+  PLAN_ROLLBACK(READ, bucket("GET", "rollback")),
+  ROLLBACK(WRITE, bucket("POST", "rollback").with("prefix", "continuation-token")),
 
   PUT_OBJECT(APPEND, conditional(object("PUT"))),
   COPY_OBJECT(APPEND, conditional(copy(object("PUT")))),
@@ -64,6 +66,7 @@ enum S3Route {
   GET_OBJECT(READ, version("GET").with("partNumber")),
   HEAD_OBJECT(READ, version("HEAD").with("partNumber")),
   GET_OBJECT_ATTRIBUTES(READ, version("GET", "attributes")),
+  LIST_DELETED_VERSIONS(READ, object("GET", "deleted")),
   DELETE_OBJECT(WRITE, version("DELETE").with("if-match")),
   DELETE_OBJECTS(WRITE, bucket("POST", "delete")),
 
@@ -144,7 +147,12 @@ enum S3Route {
 
   S3Operation.Scope scope() {
     return switch (this) {
-      case LIST_OBJECTS, LIST_OBJECTS_V2, LIST_OBJECT_VERSIONS, LIST_MULTIPART_UPLOADS ->
+      case LIST_OBJECTS,
+          LIST_OBJECTS_V2,
+          LIST_OBJECT_VERSIONS,
+          LIST_MULTIPART_UPLOADS,
+          PLAN_ROLLBACK,
+          ROLLBACK ->
           S3Operation.Scope.PREFIX;
       case DELETE_OBJECTS -> S3Operation.Scope.BATCH;
       default -> S3Operation.Scope.TARGET;

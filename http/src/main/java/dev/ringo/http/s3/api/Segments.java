@@ -64,15 +64,16 @@ final class Segments implements SplitWrite.Pieces {
                 context.materializer());
   }
 
-  /**
-   * Whether content of a length must be cut, and the limit of a value allows that. Throws above 5
-   * GiB.
-   */
-  static boolean areNeeded(GatewayContext context, long length) {
+  /** Throws if content of a length is more than one put, part or copy may have. */
+  static void checkRequestSize(long length) {
     if (length > MAX_BYTES) {
       throw S3Error.ENTITY_TOO_LARGE.exception(
           "One request can store at most 5 GiB. Use a multipart upload with smaller parts.");
     }
+  }
+
+  /** Whether content of a length must be cut, and the limit of a value allows that. */
+  static boolean areNeeded(GatewayContext context, long length) {
     long max = context.client().limits().max();
     return length > max && max >= UploadedPart.MIN_BYTES;
   }

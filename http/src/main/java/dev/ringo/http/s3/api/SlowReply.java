@@ -1,7 +1,9 @@
 package dev.ringo.http.s3.api;
 
 import akka.NotUsed;
+import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.stream.Materializer;
@@ -37,6 +39,9 @@ final class SlowReply {
   /** That SDK, and so pyarrow, gives up after 3 seconds. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
 
+  /** Otherwise nginx holds the spaces back. */
+  private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
+
   private SlowReply() {}
 
   /**
@@ -69,6 +74,16 @@ final class SlowReply {
         materializer);
   }
 
+  /** Replies at once, for a body that may begin with spaces and reports its own failures. */
+  static HttpResponse afterSpaces(ContentType type, CompletionStage<ByteString> body) {
+    return StreamedReply.chunked(
+            type,
+            Source.completionStage(body)
+                .keepAlive(MAX_SILENCE, () -> SPACES)
+                .flatMapConcat(StreamedReply::pieces))
+        .addHeader(UNBUFFERED);
+  }
+
   /** Returns a reply with a strict XML entity unchanged if it is ready within a second. */
   private static CompletionStage<HttpResponse> keepAlive(
       CompletionStage<HttpResponse> reply,
@@ -92,8 +107,7 @@ final class SlowReply {
             .keepAlive(MAX_SILENCE, () -> SPACES);
     return StreamedReply.chunked(
             S3Replies.XML, Source.single(ByteString.fromString(XmlWriter.DECLARATION)).concat(root))
-        // Otherwise nginx holds the spaces back.
-        .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
+        .addHeader(UNBUFFERED)
         .addAttribute(
             AccessRecord.LATE_ERROR,
             new AccessRecord.LateError(error.thenApply(it -> it.map(late -> late.error().code()))));

@@ -2,7 +2,9 @@ package dev.ringo.http.s3.exchange;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.Permission;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +23,10 @@ public record S3Operation(
     Optional<Permission> permission,
     Scope scope,
     Function<S3Request, CompletionStage<HttpResponse>> action) {
+
+  /** On the reply to a get or a head: the origin of the entry that created the version. */
+  public static final AttributeKey<EntryId> READ_ENTRY =
+      AttributeKey.create("read-entry", EntryId.class);
 
   /** What an operation needs its permission for. */
   public enum Scope {

@@ -41,6 +41,10 @@ public record S3Request(
     return method.equals("GET") || method.equals("HEAD");
   }
 
+  public S3Request withMethod(String other) {
+    return new S3Request(other, bucket, key, parameters, headers, caller, body);
+  }
+
   public S3Request withCaller(Caller other) {
     return new S3Request(method, bucket, key, parameters, headers, other, body);
   }

@@ -18,13 +18,14 @@ public final class RouteSamples {
           Permission.READ,
               "GET /B,GET /B?list-type=2,GET /B?versions,GET /B?events,GET /B?uploads,GET /B?versioning,GET /B?tagging,GET /B?acl,"
                   + "GET /B?cors,GET /B?lifecycle,GET /B?policy,GET /B?object-lock,GET /B/K,HEAD /B/K,GET /B/K?attributes,"
-                  + "GET /B/K?uploadId=1,GET /B/K?retention,GET /B/K?legal-hold,GET /B/K?tagging,GET /B/K?acl,GET /B?encryption",
+                  + "GET /B/K?uploadId=1,GET /B/K?retention,GET /B/K?legal-hold,GET /B/K?tagging,GET /B/K?acl,GET /B?encryption,"
+                  + "GET /B?rollback,GET /B/K?deleted",
           Permission.APPEND,
               "PUT /B/K,PUT /B/K copy,POST /B/K?uploads,PUT /B/K?uploadId=1,PUT /B/K?uploadId=1 copy,"
                   + "POST /B/K?uploadId=1,DELETE /B/K?uploadId=1",
           Permission.WRITE,
               "DELETE /B/K,POST /B?delete,PUT /B/K?retention,PUT /B/K?legal-hold,PUT /B/K?tagging,"
-                  + "DELETE /B/K?tagging,PUT /B/K?acl",
+                  + "DELETE /B/K?tagging,PUT /B/K?acl,POST /B?rollback",
           Permission.ADMIN,
               "PUT /B,DELETE /B,PUT /B?versioning,PUT /B?tagging,DELETE /B?tagging,PUT /B?acl,PUT /B?object-lock,"
                   + "PUT /B?encryption,DELETE /B?encryption,"

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.backup;
 
+import dev.ringo.http.reply.DeletedVersionsReply;
 import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.node.backup.archive.Archive;
 import dev.ringo.node.backup.archive.Location;
@@ -47,16 +48,64 @@ public final class ErasureCommands {
               paramLabel = "ID",
               description = "Erases only the value with this entry id.")
           String version,
+      @Option(
+              names = "--deleted",
+              description =
+                  "Erases only the deleted and overwritten content of an object, and keeps its"
+                      + " versions.")
+          boolean onlyDeleted,
       @Mixin ClusterOptions connection,
       @Mixin JsonOption json)
       throws IOException {
+    if (onlyDeleted && version != null) {
+      throw CommandFailure.usage("give either --deleted or --version");
+    }
     Cluster gateway = connection.cluster();
+    Name domainName = Name.typed("domain name", domain);
+    Name keyName = Name.typed("key", key);
+    if (onlyDeleted) {
+      eraseDeleted(gateway, domainName, keyName, json);
+      return;
+    }
     ErasureLine erased =
-        new Erasures(gateway)
-            .erase(
-                Name.typed("domain name", domain),
-                Name.typed("key", key),
-                Name.typedIfAny("version", version));
+        new Erasures(gateway).erase(domainName, keyName, Name.typedIfAny("version", version));
+    report(gateway, List.of(erased), json);
+    // The erasure is made anyway, because backups and quarantined files may still have the key.
+    if (version == null
+        && erased.values().equals(Optional.of(0L))
+        && erased.valuesExact().orElse(true)) {
+      throw CommandFailure.notFound(
+          "the key has no values: check its spelling. If it was erased, deleted or has expired before, nothing more is needed");
+    }
+  }
+
+  private static void eraseDeleted(Cluster gateway, Name bucket, Name key, JsonOption json)
+      throws IOException {
+    Erasures erasures = new Erasures(gateway);
+    DeletedVersionsReply page = erasures.deleted(bucket, key);
+    if (page.versions().isEmpty()) {
+      throw CommandFailure.notFound("the disks have no deleted or overwritten content of this key");
+    }
+    for (; !page.versions().isEmpty(); page = erasures.deleted(bucket, key)) {
+      List<ErasureLine> erased =
+          page.versions().stream()
+              .map(it -> erasures.erase(bucket, key, Optional.of(new Name(it.id()))))
+              .toList();
+      report(gateway, erased, json);
+      if (erased.stream().allMatch(it -> it.values().equals(Optional.of(0L)))) {
+        throw CommandFailure.failed("erased content is still listed: see 'ringo erasures'");
+      }
+    }
+  }
+
+  /** Records erasures in the targets of the backups, and prints them. */
+  private static void report(Cluster gateway, List<ErasureLine> erased, JsonOption json)
+      throws IOException {
+    BackupExposure exposure = new ErasureSync(gateway).syncKnown(ErasureCommands::printUnsynced);
+    erased.forEach(it -> json.report(describe(it, exposure), exposure.annotate(it)));
+  }
+
+  private static String describe(ErasureLine erased, BackupExposure exposure) {
     StringBuilder text = new StringBuilder();
     text.append(erased.valuesExact().orElse(true) ? "erased: " : "erased: at least ");
     text.append(erased.values().orElse(0L)).append(" values, on ");
@@ -66,19 +115,11 @@ public final class ErasureCommands {
         .unreachable()
         .forEach(
             node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
-    BackupExposure exposure = new ErasureSync(gateway).syncKnown(ErasureCommands::printUnsynced);
     exposure.describe(erased).forEach(some -> text.append("\nmay be in backups: ").append(some));
     exposure
         .doubt()
         .ifPresent(why -> text.append("\nmay be in backups, which are unknown: ").append(why));
-    json.report(text.toString(), exposure.annotate(erased));
-    // The erasure is made anyway, because backups and quarantined files may still have the key.
-    if (version == null
-        && erased.values().equals(Optional.of(0L))
-        && erased.valuesExact().orElse(true)) {
-      throw CommandFailure.notFound(
-          "the key has no values: check its spelling. If it was erased, deleted or has expired before, nothing more is needed");
-    }
+    return text.toString();
   }
 
   private static void printUnsynced(Location target, String reason) {

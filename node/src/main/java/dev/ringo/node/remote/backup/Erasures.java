@@ -1,5 +1,7 @@
 package dev.ringo.node.remote.backup;
 
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.reply.DeletedVersionsReply;
 import dev.ringo.http.reply.ErasureLine;
 import dev.ringo.node.remote.Cluster;
 import dev.ringo.node.remote.Name;
@@ -29,6 +31,14 @@ public record Erasures(Cluster cluster) {
     String path =
         version.map(id -> "/mon/versions" + item + "?version=" + id).orElse(Paths.DOMAINS + item);
     return cluster.request("DELETE", path).as(ErasureLine.class);
+  }
+
+  /** Lists some of a key's deleted and overwritten versions whose content is not erased yet. */
+  public DeletedVersionsReply deleted(Name bucket, Name key) {
+    return cluster
+        .get(Call.S3 + "/" + bucket + "/" + key + "?deleted")
+        .asCommand("s3")
+        .as(DeletedVersionsReply.class);
   }
 
   public Listed list() throws IOException {

@@ -86,6 +86,23 @@ final class ErasureCommandsTest {
   }
 
   @Test
+  void onlyTheListedDeletedVersionsAreErased() {
+    String listing = "GET /mon/s3/d/k?deleted";
+    gateway.on(listing, 200, "{\"versions\":[{\"id\":\"100000002\",\"time\":1,\"size\":3}]}");
+    gateway.on(
+        "DELETE /mon/versions/d/k?version=100000002",
+        exchange -> {
+          gateway.on(listing, 200, "{}");
+          String reply = ERASURE.formatted(",\"values\":1");
+          FakeGateway.answer(exchange, 200, reply.getBytes(StandardCharsets.UTF_8));
+        });
+
+    assertThat(run("erase d k --deleted")).startsWith("erased: 1 values");
+    assertThat(CommandRun.of("erase", "d", "k", "--deleted", "--url", gateway.url()).code())
+        .isEqualTo(5);
+  }
+
+  @Test
   void backupsInARemovedTargetAreNamedNoMore() {
     gateway.on(
         "DELETE /mon/table/ringo.backups/p",
