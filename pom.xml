@@ -48,6 +48,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The console's libraries in the browser. -->
+    <fflate.version>0.8.2</fflate.version>
     <htm.version>3.1.1</htm.version>
     <marked.version>18.1.3</marked.version>
     <uplot.version>1.6.30</uplot.version>
@@ -196,6 +197,11 @@
         <groupId>org.mvnpm</groupId>
         <artifactId>htm</artifactId>
         <version>${htm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>fflate</artifactId>
+        <version>${fflate.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -166,7 +166,7 @@
       <artifactId>logback-core</artifactId>
     </dependency>
 
-    <!-- The console's libraries, which its gateway serves: Preact (MIT) with htm (Apache-2.0), uPlot (MIT), Marked (MIT). -->
+    <!-- The console's libraries, which its gateway serves: Preact (MIT) with htm (Apache-2.0), uPlot (MIT), Marked (MIT), fflate (MIT). -->
     <dependency>
       <groupId>org.mvnpm</groupId>
       <artifactId>htm</artifactId>
@@ -178,6 +178,10 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>marked</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>fflate</artifactId>
     </dependency>
 
     <dependency>

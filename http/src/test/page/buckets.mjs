@@ -24,9 +24,9 @@ async function setUp(t, bucket, choose = () => {}) {
   await page.getByLabel('Find a domain or table').fill(bucket);
   await page.getByRole('row', { name: bucket }).getByText('0 objects').waitFor();
   const follow = (name) => page.getByRole('link', { name, exact: true }).click();
-  const confirm = async (within, label) => {
+  const confirm = async (within, label, answer = label) => {
     await within.getByRole('button', { name: `${label} …` }).click();
-    await page.getByRole('dialog').getByRole('button', { name: label }).click();
+    await page.getByRole('dialog').getByRole('button', { name: answer }).click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
   };
   return { page, s3, follow, confirm, linkTo: async (key) => JSON.parse(await s3('GET', `${key}?share=1h`)).url };
@@ -42,9 +42,9 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await follow('documents');
   await page.getByText(/^7 objects/).waitFor();
   await page.getByText(/Stored: \d/).waitFor();
-  assert.ok((await page.locator('.objects').boundingBox()).y < 200);
+  assert.ok((await page.locator('.objects').boundingBox()).y < 240);
   const buffer = randomBytes(17 * 2 ** 20);
-  await page.locator('input[type=file]').setInputFiles({ name: 'talk.mp4', mimeType: 'video/mp4', buffer });
+  await page.locator('input[type=file][multiple]').setInputFiles({ name: 'talk.mp4', mimeType: 'video/mp4', buffer });
   await page.getByText(/^8 objects/).waitFor();
   assert.ok(buffer.equals(await s3('GET', 'talk.mp4')));
   await page.getByRole('button', { name: 'Close' }).click();
@@ -54,7 +54,7 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await page.getByRole('button', { name: 'Select none' }).click();
 
   await page.getByLabel('Select notes.txt', { exact: true }).check();
-  await confirm(page, 'Delete, keep versions');
+  await confirm(page, 'Delete', 'Delete, keep versions');
   await page.getByText(/^7 objects/).waitFor();
   await page.getByLabel('Show deleted').check();
   await page.getByRole('row', { name: 'notes.txt deleted' }).getByRole('link').click();
@@ -77,6 +77,7 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await confirm(page.locator('.history li').first(), 'Delete version permanently');
   await page.getByText('This object is deleted.').waitFor();
   await confirm(page, 'Remove delete marker');
+  await page.locator('.shown pre', { hasText: 'second' }).waitFor();
   assert.equal(String(await s3('GET', 'notes.txt')), 'second');
   await follow('documents');
   await follow('photos/');
@@ -160,28 +161,6 @@ test('only what anybody can download is marked public, and the overview has the 
   for (const [key, isPublic] of Object.entries(keys)) assert.equal((await fetch(`${endpoint}/mixed/${key}`)).status, isPublic ? 200 : 403, key);
 });
 
-test('only the selected objects are deleted, and a failure leaves the rest selected', async (t) => {
-  const { page, s3, follow } = await setUp(t, 'scratch');
-  page.mayFail = true;
-  for (const key of ['a%01%3C', 'b', 'c', 'folder/k', 'kept']) await s3('PUT', key, 'v');
-  const stored = async () => String(await s3('GET', '?encoding-type=url')).match(/(?<=<Key>)[^<]+/g).map(decodeURIComponent);
-  await follow('scratch');
-  await page.getByLabel('Select all shown objects').check();
-  await page.getByLabel('Select kept').uncheck();
-  await page.route(/scratch\/b\?/, (route) => route.abort());
-  await page.getByRole('button', { name: 'Delete permanently …' }).click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByText('Delete 3 objects? The content is lost').waitFor();
-  await dialog.getByRole('button', { name: 'Delete permanently' }).click();
-  await dialog.getByText('Deleted 1 of 3, and stopped at b').waitFor();
-  assert.equal(await dialog.locator('pre').textContent(), 'b\nc');
-  assert.deepEqual(await stored(), ['b', 'c', 'folder/k', 'kept']);
-  await page.unroute(/scratch\/b\?/);
-  await dialog.getByRole('button', { name: 'Delete permanently' }).click();
-  await page.locator('.selection').waitFor({ state: 'detached' });
-  assert.deepEqual(await stored(), ['folder/k', 'kept']);
-});
-
 test('a bucket gets a quota and a folder, replaces nothing unasked, and is deleted once it is empty', async (t) => {
   const { page, s3, follow, confirm } = await setUp(t, 'drafts', (form) => form.getByLabel('Quota in GB').fill('1.5'));
   page.mayFail = true; // Chromium writes each 404 and 409 to the console.
@@ -193,7 +172,7 @@ test('a bucket gets a quota and a folder, replaces nothing unasked, and is delet
   await page.getByText('this folder', { exact: true }).waitFor();
 
   await s3('PUT', '2027 ü/plan', 'old');
-  await page.locator('input[type=file]').setInputFiles({ name: 'plan', mimeType: 'text/plain', buffer: Buffer.from('new') });
+  await page.locator('input[type=file][multiple]').setInputFiles({ name: 'plan', mimeType: 'text/plain', buffer: Buffer.from('new') });
   await page.getByText('An object has this name').waitFor();
   assert.equal(String(await s3('GET', '2027 ü/plan')), 'old');
   await confirm(page, 'Replace');

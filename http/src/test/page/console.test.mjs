@@ -8,3 +8,5 @@ import './tokens.mjs';
 import './sign-on.mjs';
 import './files.mjs';
 import './buckets.mjs';
+import './bulk.mjs';
+import './object-page.mjs';

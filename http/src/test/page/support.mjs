@@ -58,7 +58,7 @@ export async function nodeWithTokens() {
     writeFileSync(key, 'k'.repeat(32));
     secured = await Cluster.start(1, ['--set', 'ringo.http.tokens=on', '--set', `ringo.http.s3.master-key-file=${key}`, '--s3-port', await freePorts(1)]);
   }
-  return { url: secured.nodes[0].url, admin: await secured.token() };
+  return { url: secured.nodes[0].url, admin: await secured.token(), directory: secured.directory };
 }
 
 /** Returns a blank page for the node with tokens, and requests as its administrator. The test fails if the page throws. */

@@ -1,10 +1,14 @@
 // Uploads dropped or chosen files, one at a time. The queue belongs to the tab, so it continues while the user browses.
 
 import * as api from './api.js';
+import { inBackground, notify, useProgress } from './background.js';
 import { Confirm, useMore } from './components.js';
 import { bytes, count, counted, nameIn } from './format.js';
 import * as objects from './objects.js';
 import { html, useEffect, useRef, useState } from './preact.js';
+import { may } from './rights.js';
+
+export { useFinishedWork as useFinishedUploads } from './background.js';
 
 const MAX_FILES = 10000;
 const TOO_MANY = `The console uploads up to ${count(MAX_FILES)} files at a time. Use "ringo import" for more.`;
@@ -13,29 +17,14 @@ const TOO_MANY = `The console uploads up to ${count(MAX_FILES)} files at a time.
 let uploads = [];
 /** The AbortController of the request in flight, if there is one. */
 let inFlight;
-let finishedRuns = 0;
-const changes = new EventTarget();
 
 const isPending = (upload) => !upload.isStored && !upload.error;
-const notify = () => changes.dispatchEvent(new Event('change'));
-const preventDefault = (event) => event.preventDefault();
-
-/** Renders again when the result of `select` changes. */
-function useQueue(select) {
-  const [value, setValue] = useState(select);
-  useEffect(() => {
-    const update = () => setValue(select());
-    update();
-    changes.addEventListener('change', update);
-    return () => changes.removeEventListener('change', update);
-  }, []);
-  return value;
-}
-
-/** Returns a number that grows whenever the queue has drained. */
-export const useFinishedUploads = () => useQueue(() => finishedRuns);
 
 const skipPending = () => uploads.filter(isPending).forEach((upload) => { upload.error = 'Skipped.'; });
+
+/** Whether an upload may destroy an object. A token may have the right to add objects, but not to list them. */
+const wouldReplace = async ({ domain, key }) =>
+  may('read', domain, key) && await objects.versioningOf(domain) !== 'Enabled' && objects.exists(domain, key);
 
 async function send(upload, signal) {
   const onProgress = (sent) => {
@@ -46,9 +35,8 @@ async function send(upload, signal) {
   upload.wasAttempted = true;
   try {
     onProgress(0);
-    // A token may have the right to add objects, but not to list them.
-    upload.wouldReplace = upload.asksToReplace && await objects.exists(upload.domain, upload.key).catch((error) => error.status !== 403 && Promise.reject(error));
-    if (upload.wouldReplace) throw new api.ApiError('An object has this name, and would be lost.');
+    upload.wouldReplace = upload.asksToReplace && await wouldReplace(upload);
+    if (upload.wouldReplace) throw new api.ApiError('An object has this name, and may be lost.');
     await (upload.domain.bucket ? objects.put(upload.domain, upload.key, upload.file, { onProgress, signal })
       : api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { isKeyUnused, onProgress, signal }));
     Object.assign(upload, { isStored: true, error: undefined });
@@ -62,19 +50,17 @@ async function send(upload, signal) {
 async function drain() {
   notify();
   if (inFlight) return;
-  addEventListener('beforeunload', preventDefault);
-  for (let next = uploads.find(isPending); next; next = uploads.find(isPending)) {
-    inFlight = new AbortController();
-    await send(next, inFlight.signal);
-  }
-  inFlight = undefined;
-  removeEventListener('beforeunload', preventDefault);
-  finishedRuns += 1;
-  notify();
+  await inBackground(async () => {
+    for (let next = uploads.find(isPending); next; next = uploads.find(isPending)) {
+      inFlight = new AbortController();
+      await send(next, inFlight.signal);
+    }
+    inFlight = undefined;
+  });
 }
 
-function enqueue(domain, folder, files, asksToReplace) {
-  const added = files.map(({ name, file }) => ({ domain, key: folder + api.encode(name), file, asksToReplace, sent: 0, idempotencyKey: api.newIdempotencyKey() }));
+function enqueue(domain, folder, files) {
+  const added = files.map(({ name, file }) => ({ domain, key: folder + api.encode(name), file, asksToReplace: domain.bucket, sent: 0, idempotencyKey: api.newIdempotencyKey() }));
   // Retrying an earlier failure would hide the newer version of its file.
   const keys = new Set(added.map(({ key }) => key));
   const isSuperseded = (upload) => upload.domain.path === domain.path && keys.has(upload.key);
@@ -100,7 +86,7 @@ function replace() {
   drain();
 }
 
-export function clearUploads() {
+function clearUploads() {
   cancel();
   uploads = [];
   notify();
@@ -108,7 +94,7 @@ export function clearUploads() {
 
 /** Appends the files of a File or FileSystemEntry, with their relative names. */
 async function collect(source, parent, files) {
-  const name = parent + source.name;
+  const name = source.webkitRelativePath || parent + source.name;
   if (source.isDirectory) {
     const reader = source.createReader();
     const nextBatch = () => new Promise((resolve, reject) => { reader.readEntries(resolve, reject); });
@@ -122,17 +108,18 @@ async function collect(source, parent, files) {
 }
 
 /** Accepts files for a folder. They can be dropped anywhere, because a near miss would make the browser open them. */
-export function DropZone({ domain, folder, asksToReplace }) {
+export function DropZone({ domain, folder }) {
   const [isOver, setOver] = useState(false);
   const [error, setError] = useState('');
-  const input = useRef();
+  const fileInput = useRef();
+  const folderInput = useRef();
   const add = useRef();
   add.current = async (sources) => {
     try {
       setError('');
       const files = [];
       for (const source of sources) await collect(source, '', files);
-      enqueue(domain, folder, files, asksToReplace);
+      enqueue(domain, folder, files);
     } catch (failure) {
       setError(failure instanceof api.ApiError ? failure.message : `Nothing was uploaded, because a file is unreadable: ${failure.message}`);
     }
@@ -153,27 +140,31 @@ export function DropZone({ domain, folder, asksToReplace }) {
     ['dragover', 'dragleave', 'drop'].forEach((type) => on(type, onDrag));
     return () => abort.abort();
   }, []);
-  const onChoose = () => {
-    add.current([...input.current.files]);
-    input.current.value = '';
+  const onChoose = ({ currentTarget: input }) => {
+    add.current([...input.files]);
+    input.value = '';
   };
   return html`
     <div class="drop" data-over=${isOver}>
       <p>Drop files or folders to upload them to <b><bdi>${nameIn(domain.path)}/${nameIn(folder)}</bdi></b></p>
-      <button type="button" class=${!domain.bucket && 'quiet'} onClick=${() => input.current.click()}>${domain.bucket ? 'Upload' : 'Choose files'}</button>
-      <input type="file" multiple hidden ref=${input} onChange=${onChoose} />
+      <div class="buttons">
+        <button type="button" class="quiet" onClick=${() => folderInput.current.click()}>${domain.bucket ? 'Upload folder' : 'Choose a folder'}</button>
+        <button type="button" class=${!domain.bucket && 'quiet'} onClick=${() => fileInput.current.click()}>${domain.bucket ? 'Upload' : 'Choose files'}</button>
+      </div>
+      <input type="file" multiple hidden ref=${fileInput} onChange=${onChoose} />
+      <input type="file" webkitdirectory hidden ref=${folderInput} onChange=${onChoose} />
       <p role="status" data-state="failed">${error}</p>
     </div>`;
 }
 
 /** The progress and the failures of the uploads. */
 export function Uploads() {
-  const all = useQueue(() => [...uploads]);
+  const all = useProgress(() => [...uploads]);
   const [failures, more] = useMore(all.filter((upload) => upload.error), 5);
   if (all.length === 0) return null;
   const current = all.find(isPending);
   const stored = all.filter((upload) => upload.isStored);
-  const existing = all.filter((upload) => upload.wouldReplace).length;
+  const existing = all.filter((upload) => upload.wouldReplace && may('write', upload.domain, upload.key)).length;
   const sizeOf = (some) => some.reduce((sum, { file }) => sum + file.size, 0);
   const sent = sizeOf(stored) + (current?.sent ?? 0);
   const total = sizeOf(all.filter((upload) => !upload.error));
@@ -183,7 +174,7 @@ export function Uploads() {
         <b role="status" data-state=${current ? 'busy' : failures.length > 0 ? 'failed' : 'done'}>Stored ${count(stored.length)} of ${counted(all.length, 'file')}.</b>
         ${!current && all.some((upload) => upload.error && !upload.wouldReplace) && html`<button type="button" onClick=${retry}>Retry</button>`}
         ${!current && existing > 0 && html`
-          <${Confirm} label="Replace" kind="quiet" isDangerous action=${replace}>Replace ${counted(existing, 'object')}? Their content is lost, and cannot be restored.<//>`}
+          <${Confirm} label="Replace" kind="quiet" isDangerous action=${replace}>Replace ${counted(existing, 'object')}? Unless the bucket keeps their versions, their content is lost, and cannot be restored.<//>`}
         <button type="button" class="quiet" onClick=${current ? cancel : clearUploads}>${current ? 'Cancel' : 'Close'}</button>
       </div>
       ${current && html`
