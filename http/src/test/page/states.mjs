@@ -79,11 +79,13 @@ test('a standby shows its lag, and why its mirror has stopped', async (t) => {
   await page.locator('.standbys').waitFor({ state: 'detached' });
 });
 
+const s3 = async (method, target, body) => (await fetch(`${url}/mon/s3/${target}`, { method, body, headers: { 'Ringo-Command': 's3' } })).text();
+
 /** With one of three nodes down, a quota takes effect, and an erasure says that it has yet to reach a node. */
 async function limitAndErase(t) {
   const page = await open(t, DESK, '/#settings/small');
   page.mayFail = true; // Chromium writes each 404 to the console.
-  const upload = async () => (await fetch(`${url}/mon/s3/small/k`, { method: 'PUT', body: Buffer.alloc(600_000), headers: { 'Ringo-Command': 's3' } })).text();
+  const upload = () => s3('PUT', 'small/k', Buffer.alloc(600_000));
   await page.getByLabel('Quota in GB').fill('0.001');
   await page.getByRole('button', { name: 'Set quota' }).click();
   await page.getByText('Saved.').waitFor();
@@ -97,6 +99,12 @@ async function limitAndErase(t) {
   await page.getByText(/^Some nodes have yet to erase version/).waitFor();
   await page.getByText('This key has no value.').waitFor();
   assert.equal((await fetch(`${cluster.nodes[1].url}/mon/data/secrets/k?latest`)).status, 404);
+
+  await page.goto(`${url}/#/replaced/k`);
+  for (const name of ['Erase versions from all disks …', 'Erase deleted content …']) await page.getByRole('button', { name }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Erase deleted content' }).click();
+  await page.getByText('Some nodes have yet to erase 1 deleted version.').waitFor();
+  assert.equal(await s3('GET', 'replaced/k'), 'second');
   await page.goto('about:blank');
 }
 
@@ -117,7 +125,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
 
   await cluster.removeAdded();
   await state(page, 'ok');
-  assert.ok((await fetch(`${url}/mon/s3/small/`, { method: 'PUT', headers: { 'Ringo-Command': 's3' } })).ok);
+  for (const [target, body] of [['small/'], ['replaced/'], ['replaced/k', 'first'], ['replaced/k', 'second']]) assert.equal(await s3('PUT', target, body), '');
   await create('secrets');
   await post(url, '/mon/data/secrets/k', 'secret');
   const dead = cluster.nodes[2].id;

@@ -1,6 +1,7 @@
 // The page of a domain or table: its keys, a key's values, a put form, and its replicas.
 
 import * as api from './api.js';
+import { useFinishedWork } from './background.js';
 import { replicasOf } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
 import { Coding } from './coding.js';
@@ -10,7 +11,7 @@ import { html, useEffect, useRef, useState } from './preact.js';
 import { Put } from './put.js';
 import { isStandby, may } from './rights.js';
 import { DefaultTtl, TableKey } from './table.js';
-import { DropZone, useFinishedUploads } from './upload.js';
+import { DropZone } from './upload.js';
 import { Versions } from './value.js';
 
 const CHUNKS = 10;
@@ -77,7 +78,7 @@ export function Domain({ domain, target, isFolder, health }) {
   const path = isFolder ? undefined : target;
   const folder = domain.table ? '' : folderOf(target ?? '');
   const [edits, setEdits] = useState(0);
-  const changes = edits + useFinishedUploads();
+  const changes = edits + useFinishedWork();
   const onChange = () => setEdits((many) => many + 1);
   useEffect(() => heading.current.focus(), [target, isFolder]);
   const mayRead = may('read', domain);

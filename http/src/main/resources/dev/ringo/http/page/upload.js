@@ -8,8 +8,6 @@ import * as objects from './objects.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { may } from './rights.js';
 
-export { useFinishedWork as useFinishedUploads } from './background.js';
-
 const MAX_FILES = 10000;
 const TOO_MANY = `The console uploads up to ${count(MAX_FILES)} files at a time. Use "ringo import" for more.`;
 
