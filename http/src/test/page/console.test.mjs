@@ -5,6 +5,7 @@ import './sizes.mjs';
 import './forms.mjs';
 import './states.mjs';
 import './tokens.mjs';
+import './permissions.mjs';
 import './sign-on.mjs';
 import './files.mjs';
 import './buckets.mjs';
