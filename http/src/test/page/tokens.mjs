@@ -23,13 +23,13 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await other.context().close();
 
   for (const name of ['events', 'salaries']) await ask('POST', `/mon/data/${name}?create`);
-  const { token: reader } = await ask('POST', '/mon/tokens/reader?read=events');
+  const { token: reader } = await ask('POST', '/mon/tokens/viewer?read=events');
   await page.getByRole('button', { name: 'Sign out' }).click();
   await page.getByText('You are signed out.').waitFor();
   await signIn(reader);
   await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.getByRole('link', { name: 'events' }).click();
-  await page.getByRole('banner').getByText('reader read events').waitFor();
+  await page.getByRole('banner').getByText('viewer read events').waitFor();
   await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.locator('.domains tbody a').first().waitFor();
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
@@ -104,7 +104,7 @@ test('the key form refuses mistakes, a new secret comes into view, and expired k
     await form.getByLabel('Buckets, domains and tables').fill(names);
     await form.getByRole('button', { name: 'Create', exact: true }).click();
   };
-  await form.getByLabel('Name', { exact: true }).fill('app');
+  await form.getByLabel('Name', { exact: true }).fill('tenant-app');
   for (const [names, hint] of [
     ['s3://shared/app/*', 'Leave out s3://'], ['*.jpg', 'only stand at the end'], ['photos salaries', 'Separate names with commas'],
     ['photos, shared/*.jpg', 'only stand at the end'], ['/shared/', 'not with a slash'], ['shared/app', 'End a prefix with /'],

@@ -109,7 +109,6 @@ export async function signIn(token) {
 }
 
 export const isSignedIn = () => Boolean(rights.caller().name);
-export const person = () => rights.caller().person;
 
 export const caller = () => json('/mon/caller', READ_TIMEOUT_MS);
 

@@ -11,7 +11,6 @@ import * as objects from './objects.js';
 import { usePublicBadge } from './policy.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { isStandby, may } from './rights.js';
-import { JobAccount } from './selection.js';
 import { Settings } from './settings.js';
 import { useView, withView } from './view.js';
 
@@ -53,6 +52,5 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health, o
       ${showsSettings ? html`<${Settings} health=${health} ...${shared} />`
         : target && !isFolder ? html`<${ObjectPage} key=${target} path=${target} ...${shared} />`
           : html`<${Folder} key=${target} folder=${folderOf(target)} ...${shared} />`}
-    </section>
-    <${JobAccount} />`;
+    </section>`;
 }

@@ -14,6 +14,7 @@ import { usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health, stateOf } from './health.js';
 import { administersCluster, caller, setCaller } from './rights.js';
+import { JobAccount } from './selection.js';
 import * as session from './session.js';
 import { SignIn, isReturning } from './sign-in.js';
 import { Uploads } from './upload.js';
@@ -77,6 +78,7 @@ function Page({ route }) {
       ${route.page === 'cluster' ? html`<${Cluster} health=${health} onChoose=${choose} />`
         : route.page === 'access' ? html`<${AccessKeys} />`
           : html`<${Data} key=${route.path} ...${{ route, node }} health=${health.value} onAnyNode=${() => setNode(null)} />`}
+      <${JobAccount} />
       <${Uploads} />
     </main>`;
 }
