@@ -46,12 +46,14 @@ import java.util.stream.Stream;
  * an upload.
  *
  * @param algorithm of the checksum that the copy gets
+ * @param hasEtag whether the copy has its ETag already, so that its parts need not be read for one
  */
 record CopyContent(
     GatewayContext context,
     CopySource source,
     ByteRange range,
-    Optional<ChecksumAlgorithm> algorithm) {
+    Optional<ChecksumAlgorithm> algorithm,
+    boolean hasEtag) {
 
   /** The number of parts that are looked up or copied at once. */
   private static final int PARALLELISM = 4;
@@ -155,7 +157,7 @@ record CopyContent(
 
   private CompletionStage<Verified> digestsOf(List<Value> values) {
     Optional<Value> only = values.size() == 1 ? Optional.of(values.get(0)) : Optional.empty();
-    Digest<byte[]> md5 = md5(only);
+    Digest<byte[]> md5 = hasEtag && only.isEmpty() ? Digest.known(new byte[0]) : md5(only);
     Digest<Optional<Checksum>> checksum = checksum(only);
     CompletionStage<?> read =
         md5.pending().isEmpty() && checksum.pending().isEmpty()

@@ -122,7 +122,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
   private CompletionStage<HttpResponse> copyRange(
       CopySource source, ByteRange range, Bucket bucket, Upload upload, int number) {
     Segments.checkRequestSize(range.length());
-    return new CopyContent(context, source, range, algorithmOf(upload))
+    return new CopyContent(context, source, range, algorithmOf(upload), false)
         .store(
             bucket.name(),
             (content, digests) ->

@@ -101,7 +101,8 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
   CompletionStage<HttpResponse> copy(
       CopySource source, NewObject object, Optional<ChecksumAlgorithm> algorithm) {
     ByteRange all = new ByteRange(0, source.version().size());
-    return new CopyContent(context, source, all, algorithm)
+    boolean hasEtag = Attributes.of(object.metadata()).etag().isPresent();
+    return new CopyContent(context, source, all, algorithm, hasEtag)
         .store(
             object.bucket().name(),
             (content, digests) -> write(object, content, digests).thenApply(ObjectWrites::copied),
