@@ -78,8 +78,7 @@ function Page({ route }) {
       ${route.page === 'cluster' ? html`<${Cluster} health=${health} onChoose=${choose} />`
         : route.page === 'access' ? html`<${AccessKeys} />`
           : html`<${Data} key=${route.path} ...${{ route, node }} health=${health.value} onAnyNode=${() => setNode(null)} />`}
-      <${JobAccount} />
-      <${Uploads} />
+      <div class="panels"><${JobAccount} /><${Uploads} /></div>
     </main>`;
 }
 

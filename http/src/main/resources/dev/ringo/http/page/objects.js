@@ -94,8 +94,8 @@ const remove = (bucket, version) => request('DELETE', bucket, targetOf(version))
 export async function removeAll(bucket, versions) {
   const keys = versions.map(({ path }) => decodeURIComponent(path));
   const elements = versions.map(({ id }, i) => `<Object>${leaf('Key', keys[i])}${id ? leaf('VersionId', id) : ''}</Object>`);
-  const body = new Blob([`<Delete><Quiet>true</Quiet>${elements.join('')}</Delete>`]);
-  const fits = versions.length <= MAX_DELETIONS && body.size <= MAX_DELETION_BYTES && !keys.some((key) => NOT_IN_XML.test(key));
+  const body = `<Delete><Quiet>true</Quiet>${elements.join('')}</Delete>`;
+  const fits = versions.length <= MAX_DELETIONS && new Blob([body]).size <= MAX_DELETION_BYTES && !keys.some((key) => NOT_IN_XML.test(key));
   if (!fits && versions.length > 1) {
     const half = versions.length >> 1;
     return [...await removeAll(bucket, versions.slice(0, half)), ...await removeAll(bucket, versions.slice(half))];
