@@ -50,7 +50,7 @@ test('objects are counted, uploaded, deleted, restored and shared', async (t) =>
   await page.getByRole('button', { name: 'Close' }).click();
   for (const key of ['budget.xlsx', 'notes.txt.bak']) await page.getByLabel(`Select ${key}`).check();
   await isAccessible(page, 'a bucket');
-  await image(page, 'console-bucket', { clip: { x: 0, y: 0, width: 1180, height: 600 } });
+  await image(page, 'console-bucket', { clip: { x: 0, y: 0, width: 1180, height: 630 } });
   await page.getByRole('button', { name: 'Select none' }).click();
 
   await page.getByLabel('Select notes.txt', { exact: true }).check();

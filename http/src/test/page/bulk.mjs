@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { answer, ask, bucketPage, finished } from './bucket-page.mjs';
 import { until } from './cluster.mjs';
-import { HOSTILE, PHONE, cluster, fits, image, isAccessible } from './support.mjs';
+import { HOSTILE, PHONE, cluster, fits, isAccessible } from './support.mjs';
 
 const numbered = (prefix, many) => Array.from({ length: many }, (_, i) => `${prefix}${1000 + i}`);
 
@@ -81,7 +81,6 @@ test('deleted folders, markers and versions are restored or removed, and a hold 
   await page.getByLabel('Show versions').check();
   for (const name of ['a', 'b']) await page.locator('tr.old').getByLabel(`Select ${name},`).check();
   await isAccessible(page, 'versions');
-  await image(page, 'console-versions');
   await ask(page, 'Restore', /Restore 2 objects .* No content is lost/);
   await answer(page, 'Restore');
   await finished(page, 'Restored 2 of 2 objects in bulk-versions.');
@@ -93,12 +92,10 @@ test('deleted folders, markers and versions are restored or removed, and a hold 
   await page.getByLabel('Select sub/').check();
   await page.getByRole('button', { name: 'Select all in this folder' }).click();
   await fits(page);
-  await image(page, 'console-versions-phone');
   await ask(page, 'Delete all versions', /Delete 7 versions .* and 1 delete marker\? The content is lost/);
   await answer(page, 'Delete all versions');
   await page.getByRole('listitem').filter({ hasText: /^f\/b, version \w+: .*(hold|lock)/i }).waitFor();
   await fits(page);
-  await image(page, 'console-failed-phone');
   await finished(page, 'Removed 7 of 8 versions in bulk-versions. 1 failed.');
   assert.deepEqual(await keys(), ['f/b']);
 });
@@ -144,7 +141,6 @@ test('a folder is uploaded by a button, and the largest folder comes first', asy
   assert.deepEqual((await page.locator('.sizes tbody tr').allInnerTexts()).map((row) => row.replace(/\s+/g, ' ').trim()),
     ['zoo/ 800 B 700 B 1', 'trip/ 200 B 0 B 2', 'Objects in this folder itself 1 B 0 B 1']);
   await isAccessible(page, 'folder sizes');
-  await image(page, 'console-sizes');
 });
 
 test('Back keeps a search, and "Show deleted" stays on in other folders', async (t) => {
@@ -180,7 +176,6 @@ test('a folder is rolled back after the console has said what that will do', asy
   await page.getByLabel(/^Time/).evaluate((input, value) => { input.value = value; }, then.toLocaleString('sv-SE').replace(' ', 'T'));
   await ask(page, 'Roll back', 'This restores 2 objects (8 B), and adds a delete marker to 1 object');
   await isAccessible(page, 'a rollback');
-  await image(page, 'console-rollback');
   assert.equal(await text('f/replaced'), 'now');
   await answer(page, 'Roll back');
   await finished(page, 'Rolled back 3 of 3 objects in bulk-rollback.');

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, readdirSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { answer, ask, bucketPage, finished } from './bucket-page.mjs';
 import { Cluster, freePorts, until } from './cluster.mjs';
-import { DESK, cluster, image, isAccessible, newPage } from './support.mjs';
+import { DESK, cluster, isAccessible, newPage } from './support.mjs';
 
 const controls = async (page) => (await page.locator('main section').getByRole('button').allTextContents()).map((text) => text.trim());
 
@@ -82,7 +82,6 @@ test('deleted and overwritten content is erased from the disk', async (t) => {
   await page.getByRole('button', { name: 'Erase versions from all disks' }).click();
   await page.getByText('deleted or overwritten', { exact: true }).waitFor();
   await isAccessible(page, 'an erasure');
-  await image(page, 'console-erase', { fullPage: true });
   await erase();
   assert.deepEqual([isOnDisk(overwritten), await text('k')], [false, deleted]);
 
@@ -105,7 +104,6 @@ test('a link says when it ends, and never serves other content', async (t) => {
   const { link, end } = await share(page, '7d');
   assert.ok(Math.abs(end - Date.now() - 7 * 86_400_000) < 120_000);
   assert.equal(await page.getByLabel('Valid for').inputValue(), '7d');
-  await image(page, 'console-share');
   assert.equal(await (await fetch(link)).text(), 'shared');
   await put(['k'], 'private');
   assert.equal((await fetch(link)).status, 404);
@@ -120,11 +118,13 @@ test('a link says when it ends, and never serves other content', async (t) => {
 });
 
 test('behind TLS, a link works until the time that it names', async (t) => {
-  const [certificate, key] = ['public.crt', 'public.key'].map((name) => join(cluster.directory, name));
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=127.0.0.1', '-addext', 'subjectAltName=IP:127.0.0.1',
-    '-keyout', key, '-out', certificate], { stdio: 'ignore' });
-  const settings = ['tokens=on', `s3.master-key-file=${key}`, `tls.certificate=${certificate}`, `tls.key=${key}`];
-  const node = await Cluster.start(1, [...settings.flatMap((setting) => ['--set', `ringo.http.${setting}`]), '--s3-port', await freePorts(1)]);
+  const tls = join(cluster.directory, 'tls');
+  mkdirSync(tls);
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '3650', '-subj', '/CN=test',
+    '-keyout', 'ca.key', '-out', 'ca.crt'], { cwd: tls, stdio: 'ignore' });
+  writeFileSync(join(tls, 'master-key'), 'k'.repeat(32));
+  const node = await Cluster.start(1, ['--tls', tls, '--set', 'ringo.http.tokens=on',
+    '--set', `ringo.http.s3.master-key-file=${join(tls, 'master-key')}`, '--s3-port', await freePorts(1)]);
   const { url } = node.nodes[0];
   const page = await newPage(t, { ...DESK, ignoreHTTPSErrors: true }, url);
   t.after(() => node.end());
