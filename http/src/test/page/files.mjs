@@ -190,18 +190,21 @@ test('an upload is stored once if it is canceled before its reply and retried', 
   assert.deepEqual([(await versions('a')).length, (await versions('b')).length], [1, 1]);
 });
 
-test('a token that may only read is told why it cannot upload or erase', async (t) => {
-  const { page, url, put, visit } = await setUp(t, 'guarded', 'read');
+test('a refused upload says why, and the files after it are skipped', async (t) => {
+  const { page, visit } = await setUp(t, 'refusing');
   page.mayFail = true; // Chromium writes each 403 to the console.
+  await visit();
+  await page.route(/mon\/versions\/refusing/, (route) => route.fulfill({ status: 403, json: { message: 'The permission was withdrawn.' } }));
+  await choose(page, { a: 'a', b: 'b' });
+  await shows(page, '.uploads li', ['a: The permission was withdrawn.', 'b: Skipped.']);
+});
+
+test('a token that may only read is offered neither uploads nor erasure', async (t) => {
+  const { page, url, put, visit } = await setUp(t, 'guarded', 'read');
   await put('k', 'v');
   await visit('k');
   await shows(page, '.values pre', ['v']);
-  await button(page, 'Erase version …').click();
-  await button(page, 'Erase version').click();
-  await page.getByText('does not have the permission admin').waitFor();
-  await page.keyboard.press('Escape');
-  await choose(page, { a: 'a', b: 'b' });
-  await shows(page, '.uploads li', ["a: The token 'guarded' does not have the permission append for 'guarded'.", 'b: Skipped.']);
+  for (const name of ['Erase version …', 'Choose files']) assert.equal(await button(page, name).count(), 0, name);
   await page.goto(`${url}/#/other`);
   await page.getByText('or your token may not read it').waitFor();
 });

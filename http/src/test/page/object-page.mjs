@@ -168,6 +168,12 @@ test('a reader and a standby are offered no writes, and a key for a prefix sees 
   await answer(page, 'Delete');
   await finished(page, 'Deleted 1 of 1 object in page-rights.');
   assert.deepEqual(await keys(), ['other/k']);
+  await page.getByLabel('Show deleted').check();
+  await page.getByRole('row', { name: 'k deleted' }).getByLabel('Select k').check();
+  await ask(page, 'Restore', 'Restore 1 object');
+  await answer(page, 'Restore');
+  await finished(page, 'Restored 1 of 1 object in page-rights.');
+  assert.deepEqual(await keys(), ['app/k', 'other/k']);
 
   const { creation } = JSON.parse((await send('GET', '/mon/mirror')).split('\n').find((line) => line.includes('"page-rights"')));
   await send('POST', '/mon/mirror/page-standby/settings?creation=1', await send('GET', `/mon/mirror/page-rights/settings?creation=${creation}`));
