@@ -34,6 +34,8 @@ const versionIn = (element) => ({
 /**
  * Lists one page of objects or versions. Its `next` is the `after` of the following page, if there is one.
  *
+ * @param {{ path: string }} bucket
+ * @param {string} prefix
  * @param {{ after?: string, limit?: number, withVersions?: boolean, withFolders?: boolean, signal?: AbortSignal }} options
  */
 export async function list(bucket, prefix, { after = '', limit = 1000, withVersions, withFolders, signal }) {
