@@ -22,9 +22,9 @@ const ACTIONS = {
   read: ['read', true],
   /** Upload a new object, create a folder, or put a value into a domain. */
   add: ['append', false],
-  /** Replace, delete or tag an object, or set or delete a key of a table. */
+  /** Replace, delete or tag an object, remove a delete marker, or set or delete a key of a table. */
   write: ['write', false],
-  /** Destroy a version or a delete marker in a bucket that has or had versioning. */
+  /** Destroy a version in a bucket that has or had versioning. */
   purge: ['purge', false],
   /** Erase, create a domain, or change the settings that a mirror copies. */
   admin: ['admin', false],
