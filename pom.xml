@@ -48,8 +48,8 @@
     <netty.version>4.2.22.Final</netty.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The console's libraries in the browser. -->
-    <fflate.version>0.8.2</fflate.version>
     <htm.version>3.1.1</htm.version>
+    <jszip.version>3.10.1</jszip.version>
     <marked.version>18.1.3</marked.version>
     <uplot.version>1.6.30</uplot.version>
 
@@ -199,9 +199,9 @@
         <version>${htm.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>fflate</artifactId>
-        <version>${fflate.version}</version>
+        <groupId>org.webjars</groupId>
+        <artifactId>jszip</artifactId>
+        <version>${jszip.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -166,7 +166,7 @@
       <artifactId>logback-core</artifactId>
     </dependency>
 
-    <!-- The console's libraries, which its gateway serves: Preact (MIT) with htm (Apache-2.0), uPlot (MIT), Marked (MIT), fflate (MIT). -->
+    <!-- The console's libraries, which its gateway serves: Preact (MIT) with htm (Apache-2.0), uPlot (MIT), Marked (MIT), JSZip (MIT). -->
     <dependency>
       <groupId>org.mvnpm</groupId>
       <artifactId>htm</artifactId>
@@ -180,8 +180,8 @@
       <artifactId>marked</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>fflate</artifactId>
+      <groupId>org.webjars</groupId>
+      <artifactId>jszip</artifactId>
     </dependency>
 
     <dependency>

@@ -1,12 +1,16 @@
 // A ZIP archive of objects. Keys are untrusted, so each gets a name that is safe to unpack on any system.
 
-import { Zip, ZipPassThrough } from './fflate.js';
+// JSZip is no module, and defines a global name instead.
+import './jszip.js';
 
 const UNSAFE = /[\p{Cc}\p{Bidi_Control}\\:*?"<>|]|[. ]$|^$/gu;
 const WINDOWS_DEVICE = /^(?=(con|prn|aux|nul|com[\d¹²³]|lpt[\d¹²³]) *(\.|$))/i;
 
 /** Most file systems allow 255 bytes. The rest is for the number that tells equal names apart. */
 const MAX_NAME_BYTES = 240;
+
+/** JSZip writes parts of 16 KiB. */
+const PARTS_PER_BLOB = 256;
 
 /** The times that ZIP can express. */
 const EARLIEST = new Date(1980, 0, 2).getTime();
@@ -23,19 +27,12 @@ function safeName(part) {
 }
 
 export class Archive {
-  /** @type {Blob[]} */
-  #parts = [];
-  #zip = new Zip((/** @type {Error | null} */ error, /** @type {Uint8Array<ArrayBuffer>} */ data) => {
-    if (error) throw error;
-    this.#parts.push(new Blob([data]));
-  });
+  #zip = new (Reflect.get(globalThis, 'JSZip'))();
 
   /** @type {Map<string, string>} the name of each folder of keys */
   #folders = new Map();
   /** @type {Set<string>} the names so far, as a file system that ignores case and normalization sees them */
   #taken = new Set();
-  /** Files are written one after the other. */
-  #written = Promise.resolve();
 
   /**
    * Returns an unused name in a folder of the archive.
@@ -76,19 +73,29 @@ export class Archive {
    */
   add(key, { id, modified, isLatest }, content) {
     const name = this.#nameOf(isLatest ? key : key.replace(/(?=(\.[^./]*)?$)/, ` (version ${id})`), content.size === 0);
-    this.#written = this.#written.then(async () => {
-      if (!name) return;
-      const file = Object.assign(new ZipPassThrough(name), { mtime: Math.min(LATEST, Math.max(EARLIEST, modified.getTime())) });
-      this.#zip.add(file);
-      const reader = content.stream().getReader();
-      for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) file.push(chunk.value);
-      file.push(new Uint8Array(), true);
-    });
-    return this.#written;
+    // A ZIP file has local times, but JSZip writes those of UTC.
+    const time = modified.getTime() - modified.getTimezoneOffset() * 60_000;
+    if (name) this.#zip.file(name, content, { date: new Date(Math.min(LATEST, Math.max(EARLIEST, time))), createFolders: false });
   }
 
+  /**
+   * Returns the archive. Its parts become blobs as they are written, because the browser can keep those on its disk.
+   *
+   * @returns {Promise<Blob>}
+   */
   finish() {
-    this.#zip.end();
-    return new Blob(this.#parts);
+    /** @type {Blob[]} */
+    const blobs = [];
+    /** @type {Uint8Array<ArrayBuffer>[]} */
+    const parts = [];
+    return new Promise((resolve, reject) => {
+      this.#zip.generateInternalStream({ type: 'uint8array' })
+        .on('data', (/** @type {Uint8Array<ArrayBuffer>} */ part) => {
+          if (parts.push(part) === PARTS_PER_BLOB) blobs.push(new Blob(parts.splice(0)));
+        })
+        .on('error', reject)
+        .on('end', () => resolve(new Blob([...blobs, ...parts])))
+        .resume();
+    });
   }
 }

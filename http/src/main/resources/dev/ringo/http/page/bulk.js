@@ -332,7 +332,9 @@ export function startDownload(planned, folder, save) {
         archive.add(decodeURIComponent(item.path).slice(decodeURIComponent(folder).length), item, await objects.storedBytes(planned.bucket, item, signal));
       await execute(planned, ([item]) => attempt(job, item, () => pack(item)), job);
       signal.throwIfAborted();
-      if (job.done > 0) save(archive.finish());
+      const packed = await archive.finish();
+      signal.throwIfAborted();
+      if (job.done > 0) save(packed);
     } catch (error) {
       job.stop(`Stopped: ${errorMessage(error)}`);
       job.warning = 'No archive was saved.';

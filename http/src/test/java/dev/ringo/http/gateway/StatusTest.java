@@ -321,7 +321,7 @@ final class StatusTest {
         "uplot.js",
         "uplot.css",
         "marked.js",
-        "fflate.js",
+        "jszip.js",
         "docs/guides/s3.md",
         "docs/guides/tables.md",
         "docs/operations/add-and-remove-nodes.md",
