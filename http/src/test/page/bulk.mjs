@@ -28,6 +28,25 @@ test('folders and objects are counted, and deleted in batches', async (t) => {
   assert.ok(requests < 15, `${requests} requests`);
 });
 
+test('what is written in the second of the count, or just before the request that deletes it, stays', async (t) => {
+  const { page, s3, put, keys, visit } = await bucketPage(t, 'bulk-meanwhile');
+  await put(['f/gone', 'f/plain', 'f/replaced', 'f/\u0001replaced']);
+  await page.route(/prefix=f%2F/, async (route) =>
+    route.fulfill({ body: (await (await route.fetch()).text()).replace(/(?<=<LastModified>)[^<]+/g, '2026-12-01T08:00:00.000Z') }));
+  await visit();
+  await page.getByLabel('Select f/').check();
+  await ask(page, 'Delete', 'Delete 4 objects');
+  await put(['f/new']);
+  let written;
+  await page.route(/bulk-meanwhile\/(\?delete|f%2F)/, async (route) => {
+    await (written ??= Promise.all([put(['f/replaced', 'f/\u0001replaced'], 'new'), s3('DELETE', 'f/gone')]));
+    await route.continue();
+  });
+  await answer(page, 'Delete permanently');
+  await finished(page, 'Deleted 2 of 4 objects in bulk-meanwhile. Left alone: 3, written after the count.');
+  assert.deepEqual(await keys(), ['f/\u0001replaced', 'f/new', 'f/replaced']);
+});
+
 test('a canceled or failed deletion says how far it came', async (t) => {
   const { page, put, keys, visit } = await bucketPage(t, 'bulk-stopped');
   await put([...numbered('k', 1200), 'other']);
@@ -56,6 +75,39 @@ test('a canceled or failed deletion says how far it came', async (t) => {
   await answer(page, 'Delete permanently');
   await finished(page, 'Deleted 1,000 of 1,200 objects in bulk-stopped. Stopped: The node is not responding. The outcome for 200 is unknown.');
   assert.deepEqual(await keys(), [...numbered('k', 1200).slice(1000), 'other']);
+});
+
+test('a cancel between batches lets the one in flight finish, and starts no other', async (t) => {
+  const { page, s3, keys, put, visit } = await bucketPage(t, 'bulk-between', { versioning: 'Enabled' });
+  await put(['k', 'later']);
+  for (const many of [1000, 5]) await s3('POST', '?delete', `<Delete>${'<Object><Key>k</Key></Object>'.repeat(many)}</Delete>`);
+  await visit();
+  await page.getByLabel('Show deleted').check();
+  // The versions of one key do not keep the next out of sight.
+  await page.getByRole('button', { name: 'Show more' }).click();
+  await page.getByRole('link', { name: 'later' }).waitFor();
+  await page.getByLabel('Select k', { exact: true }).check();
+  await ask(page, 'Delete all versions', /Delete 1 version .* and 1,005 delete markers/);
+  const inFlight = new Promise((resolve) => { page.route((url) => url.search === '?delete', resolve); });
+  await answer(page, 'Delete all versions');
+  const route = await inFlight;
+  await page.getByRole('button', { name: 'Cancel' }).click();
+  await route.continue();
+  await finished(page, 'Removed 1,000 of 1,006 versions in bulk-between. Canceled.');
+  assert.deepEqual([await keys(), (await s3('GET', '?versions')).match(/<DeleteMarker>/g).length], [['later'], 6]);
+});
+
+test('a key that a browser cannot address fails alone', async (t) => {
+  const { page, put, visit } = await bucketPage(t, 'bulk-dots');
+  await put(['a']);
+  await page.route(/bulk-dots\/\?.*prefix=/, async (route) =>
+    route.fulfill({ body: (await (await route.fetch()).text()).replace(/<Contents>.*<\/Contents>/s, (one) => one.replace('<Key>a<', '<Key>..<') + one) }));
+  await visit();
+  await page.getByLabel('Select all shown').check();
+  await page.getByRole('button', { name: 'Select all in this folder' }).click();
+  await ask(page, 'Download', 'Download 2 objects');
+  await answer(page, 'Download');
+  await finished(page, 'Packed 1 of 2 objects in bulk-dots. 1 failed.');
 });
 
 test('deleted folders, markers and versions are restored or removed, and a hold is reported', async (t) => {
@@ -141,6 +193,14 @@ test('a folder is uploaded by a button, and the largest folder comes first', asy
   assert.deepEqual((await page.locator('.sizes tbody tr').allInnerTexts()).map((row) => row.replace(/\s+/g, ' ').trim()),
     ['zoo/ 800 B 700 B 1', 'trip/ 200 B 0 B 2', 'Objects in this folder itself 1 B 0 B 1']);
   await isAccessible(page, 'folder sizes');
+});
+
+test('a file is uploaded in parts under a key that XML cannot express', async (t) => {
+  const { page, keys, visit } = await bucketPage(t, 'bulk-parts');
+  await visit('\u0001\uffff/');
+  await page.locator('input[type=file][multiple]').setInputFiles({ name: 'large', mimeType: 'text/plain', buffer: Buffer.alloc(2 ** 24 + 1) });
+  await page.getByRole('complementary', { name: 'Uploads' }).getByRole('button', { name: 'Close' }).waitFor();
+  assert.deepEqual(await keys(), ['\u0001\uffff/large']);
 });
 
 test('Back keeps a search, and "Show deleted" stays on in other folders', async (t) => {

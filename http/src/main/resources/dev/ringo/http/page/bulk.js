@@ -8,7 +8,7 @@ import * as objects from './objects.js';
 
 /**
  * @typedef {import('./rights.js').Domain} Bucket
- * @typedef {{ path: string, id?: string, size: number, modified: Date, isMarker: boolean, isLatest: boolean }} Version
+ * @typedef {{ path: string, id?: string, etag?: string, size: number, modified: Date, isMarker: boolean, isLatest: boolean }} Version
  * @typedef {Version & { markers?: Version[] }} Item an object or version to work on, and the markers that hide it
  * @typedef {{ path: string, id?: string, isPrefix?: boolean, isMarker?: boolean, isAll?: boolean }} Selected a prefix, object or version
  * @typedef {{ versions: Version[], chosen?: Version[] }} History a key's versions, newest first, and the selected ones
@@ -29,6 +29,7 @@ import * as objects from './objects.js';
  * @property {number} size their bytes
  * @property {number} markers how many of them are delete markers
  * @property {number} newest the time of the newest version that the count saw, in milliseconds
+ * @property {Set<string>} ofNewest the versions of that time. Times are whole seconds, so a later write can have it too
  */
 
 const BATCH_SIZE = 1000;
@@ -178,8 +179,12 @@ async function remove(bucket, batch, job) {
   const errors = await objects.removeAll(bucket, batch.flatMap((item) => item.markers ?? [item]));
   const ofItems = batch[0].markers ? [...new Map(errors.map((error) => [error.path, error])).values()] : errors;
   const unclear = ofItems.filter(({ isRefusal }) => !isRefusal);
+  const replaced = ofItems.filter(({ code }) => code === 'PreconditionFailed');
+  // An object that another client has deleted meanwhile is no failure.
+  const refused = ofItems.filter(({ isRefusal, code }) => isRefusal && code !== 'PreconditionFailed' && code !== 'NoSuchKey');
   job.unknown -= batch.length - unclear.length;
-  job.record(batch.length - unclear.length, ofItems.filter(({ isRefusal }) => isRefusal));
+  job.skipped += replaced.length;
+  job.record(batch.length - unclear.length - replaced.length, refused);
   if (unclear.length > 0) throw new ApiError(unclear[0].message);
 }
 
@@ -218,6 +223,20 @@ export const RESTORE = {
   },
 };
 
+/** @param {Version} version */
+const identityOf = ({ path, id, etag }) => `${path} ${id} ${etag}`;
+
+/**
+ * Whether a key's newest version was written after a count.
+ *
+ * @param {Version} version
+ * @param {Plan} planned
+ */
+function isAfterCount(version, { newest, ofNewest }) {
+  const time = version.modified.getTime();
+  return time > newest || (time === newest && !ofNewest.has(identityOf(version)));
+}
+
 /**
  * Counts what an action would do.
  *
@@ -229,9 +248,11 @@ export const RESTORE = {
  * @returns {Promise<Plan>}
  */
 export async function plan(bucket, selection, action, signal, check) {
-  const sum = { bucket, selection, action, versioning: await objects.versioningOf(bucket), total: 0, size: 0, markers: 0, newest: 0 };
+  const sum = { bucket, selection, action, versioning: await objects.versioningOf(bucket), total: 0, size: 0, markers: 0, newest: 0, ofNewest: new Set() };
   for await (const history of histories(bucket, selection, action.withVersions, signal)) {
-    sum.newest = Math.max(sum.newest, history.versions[0].modified.getTime());
+    const time = history.versions[0].modified.getTime();
+    if (time > sum.newest) Object.assign(sum, { newest: time, ofNewest: new Set() });
+    if (time === sum.newest) sum.ofNewest.add(identityOf(history.versions[0]));
     for (const { size, isMarker } of action.pick(history)) {
       sum.total += 1;
       sum.size += size;
@@ -249,7 +270,8 @@ export async function plan(bucket, selection, action, signal, check) {
  * @param {(items: Item[]) => Promise<void>} apply
  * @param {Job} job
  */
-async function execute({ bucket, selection, action, newest }, apply, job) {
+async function execute(planned, apply, job) {
+  const { bucket, selection, action } = planned;
   const { signal } = job.stopping;
   /** @type {Promise<void>[]} */
   const inFlight = [];
@@ -263,7 +285,7 @@ async function execute({ bucket, selection, action, newest }, apply, job) {
     const batch = [];
     for await (const history of histories(bucket, selection, action.withVersions, signal)) {
       const items = action.pick(history);
-      if (history.versions[0].modified.getTime() > newest) job.skipped += items.length;
+      if (isAfterCount(history.versions[0], planned)) job.skipped += items.length;
       else items.forEach((item) => batch.push(item));
       while (batch.length >= action.batchSize) {
         await submit(batch.splice(0, action.batchSize));

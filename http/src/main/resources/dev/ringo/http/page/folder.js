@@ -64,7 +64,7 @@ function GrantedPrefixes({ bucket, folder }) {
 function Rows({ bucket, folder, versioning, badge, changes, view }) {
   const prefix = folder + encode(view.find ?? '');
   const withVersions = Boolean(view.deleted || view.versions);
-  const { folders = [], versions, more, error } = useListing(bucket, prefix, { withVersions, withFolders: true }, changes);
+  const { folders = [], versions, more, error } = useListing(bucket, prefix, { withVersions, skipsOld: !view.versions, withFolders: true }, changes);
   const [selection, select, checkbox] = useSelection([prefix, view.deleted, view.versions, changes]);
   const shown = versions?.filter(({ isLatest }) => isLatest || view.versions) ?? [];
   const name = (/** @type {string} */ path) => nameIn(partsOf(path).slice(partsOf(folder).length - 1).join('%2F') || path);

@@ -12,14 +12,14 @@ const PAGE_SIZE = 100;
  *
  * @param {import('./bulk.js').Bucket} bucket
  * @param {string} prefix
- * @param {{ withVersions: boolean, withFolders?: boolean }} options
+ * @param {{ withVersions: boolean, skipsOld?: boolean, withFolders?: boolean }} options
  * @param {number} changes the listing starts again when this changes
  * @returns {Listing & { more: unknown }}
  */
 export function useListing(bucket, prefix, options, changes) {
   const [listing, setListing] = useState({});
   const request = useRef(0);
-  const query = `${prefix} ${options.withVersions}`;
+  const query = `${prefix} ${options.withVersions} ${options.skipsOld}`;
   const load = async (/** @type {Listing} */ { folders = [], versions = [], next }) => {
     request.current += 1;
     const requestId = request.current;

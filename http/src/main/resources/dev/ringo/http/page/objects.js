@@ -8,13 +8,15 @@ const MAX_PARTS = 10000;
 const MAX_DELETIONS = 1000;
 const MAX_DELETION_BYTES = 2 * 2 ** 20;
 const NOT_IN_XML = /[\u0000-\u001f\ufffe\uffff]/;
+/** A reply can name a key with a character at which an XML parser stops. */
+const ILLEGAL_CHARACTER = /&#(?!9;|10;|13;)([12]?\d|3[01]);|[\ufffe\uffff]/g;
 
 const request = (method, bucket, target, { headers, ...options } = {}) =>
   send(`/mon/s3/${bucket.path}/${target}`, { method, headers: { 'Ringo-Command': 's3', ...headers }, ...options }, WRITE_TIMEOUT_MS);
 
 /** A long copy reports its failure after the status 200. */
 async function xml(...args) {
-  const root = parseXml(await (await request(...args)).text());
+  const root = parseXml((await (await request(...args)).text()).replace(ILLEGAL_CHARACTER, '\ufffd'));
   if (root.localName === 'Error') throw errorIn(root);
   return root;
 }
@@ -36,12 +38,14 @@ const versionIn = (element) => ({
  *
  * @param {{ path: string }} bucket
  * @param {string} prefix
- * @param {{ after?: string, limit?: number, withVersions?: boolean, withFolders?: boolean, signal?: AbortSignal }} options
+ * @param {{ after?: string, limit?: number, withVersions?: boolean, skipsOld?: boolean, withFolders?: boolean, signal?: AbortSignal }} options
+ *   with `skipsOld`, the following page begins at the next key, however many versions the last one has left
  */
-export async function list(bucket, prefix, { after = '', limit = 1000, withVersions, withFolders, signal }) {
+export async function list(bucket, prefix, { after = '', limit = 1000, withVersions, skipsOld, withFolders, signal }) {
   const query = `?${withVersions ? 'versions&' : ''}encoding-type=url&prefix=${prefix}&max-keys=${limit}${withFolders ? '&delimiter=%2F' : ''}${after}`;
   const root = await xml('GET', bucket, query, { signal });
-  const next = withVersions ? `&key-marker=${pathIn(root, 'NextKeyMarker')}&version-id-marker=${textOf(root, 'NextVersionIdMarker')}`
+  const lastId = !skipsOld && textOf(root, 'NextVersionIdMarker');
+  const next = withVersions ? `&key-marker=${pathIn(root, 'NextKeyMarker')}${lastId ? `&version-id-marker=${lastId}` : ''}`
     : `&marker=${pathIn(root, 'NextMarker')}`;
   return {
     folders: [...root.querySelectorAll('CommonPrefixes')].map((folder) => pathIn(folder, 'Prefix')),
@@ -69,8 +73,8 @@ export const createFolder = (bucket, folder) => request('PUT', bucket, folder, {
 
 export const exists = async (bucket, path) => (await list(bucket, path, { limit: 1 })).versions[0]?.path === encode(decodeURIComponent(path));
 
-/** Whether the server has declined a request, so that it had no effect. */
-export const isRefusal = (error) => error instanceof ApiError && error.status < 500;
+/** Whether a request was declined, so that it had no effect. With neither a status nor a code, it was not even sent. */
+export const isRefusal = (error) => error instanceof ApiError && (error.status ? error.status < 500 : !error.code);
 
 const explainReplacement = (error) => Promise.reject(error.status === 412 ? Object.assign(error, { message: 'The object has been replaced meanwhile.' }) : error);
 
@@ -85,17 +89,22 @@ export const storedBytes = async (bucket, version, signal) => (await read('GET',
 
 export const decodedBytes = async (bucket, version, maxBytes, signal) => firstBytes(await read('GET', bucket, version, '', signal), maxBytes);
 
-/** Removes a version for good, or deletes the object if there is no id. */
-const remove = (bucket, version) => request('DELETE', bucket, targetOf(version));
+/** Returns the ETag that a deletion must find. Any id other than null names its content by itself. */
+const expectedEtag = ({ id = 'null', etag }) => id === 'null' && etag;
+
+/** Removes a version for good, or deletes the object if there is no id. Content other than the listed one stays. */
+const remove = (bucket, version) => request('DELETE', bucket, targetOf(version), { headers: expectedEtag(version) && { 'If-Match': version.etag } });
 
 /**
  * Like `remove`, with DeleteObjects. A key that XML cannot express gets a request of its own.
  *
- * @return {Promise<{ path: string, id?: string, message: string, isRefusal: boolean }[]>} the failures. One that is no refusal may have had its effect
+ * @return {Promise<{ path: string, id?: string, message: string, code?: string, isRefusal: boolean }[]>} the failures.
+ *   One that is no refusal may have had its effect
  */
 export async function removeAll(bucket, versions) {
   const keys = versions.map(({ path }) => decodeURIComponent(path));
-  const elements = versions.map(({ id }, i) => `<Object>${leaf('Key', keys[i])}${id ? leaf('VersionId', id) : ''}</Object>`);
+  const elements = versions.map((version, i) => `<Object>${leaf('Key', keys[i])}${version.id ? leaf('VersionId', version.id) : ''}${
+    expectedEtag(version) ? leaf('ETag', version.etag) : ''}</Object>`);
   const body = `<Delete><Quiet>true</Quiet>${elements.join('')}</Delete>`;
   const fits = versions.length <= MAX_DELETIONS && new Blob([body]).size <= MAX_DELETION_BYTES && !keys.some((key) => NOT_IN_XML.test(key));
   if (!fits && versions.length > 1) {
@@ -108,11 +117,12 @@ export async function removeAll(bucket, versions) {
       path: encode(textOf(error, 'Key')),
       id: textOf(error, 'VersionId'),
       message: textOf(error, 'Message'),
+      code: textOf(error, 'Code'),
       isRefusal: !['ServiceUnavailable', 'InternalError'].includes(textOf(error, 'Code')),
     }));
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    return versions.map(({ path, id }) => ({ path, id, message: error.message, isRefusal: true }));
+    return versions.map(({ path, id }) => ({ path, id, message: error.message, code: error.code, isRefusal: true }));
   }
 }
 

@@ -112,7 +112,7 @@ export function Purge(target) {
 /** @param {Target} target */
 export function Restore(target) {
   const copies = target.selection.some(({ id, isMarker }) => id && !isMarker);
-  const question = (/** @type {Plan} */ plan) => `Restore ${amount(plan)}? ${!copies ? 'Their delete markers are removed. No content is lost.'
+  const question = (/** @type {Plan} */ plan) => `Restore ${amount(plan)}? ${!copies ? 'The delete markers are removed. No content is lost.'
     : `A copy of the newest selected version of each becomes current. ${plan.versioning === 'Enabled' ? 'No content is lost.'
       : `${plan.versioning === 'Suspended' ? 'Versioning is suspended, so' : 'If versioning is suspended,'} it replaces the version null for good.`}`}`;
   return allows(target, 'write') && html`

@@ -30,7 +30,7 @@ public final class RollbackCommand {
       description =
           "Makes the keys of a versioned bucket read as they did at a time. It adds copies of old"
               + " versions and delete markers, removes nothing, and can be repeated. Exits with 1"
-              + " if a key cannot be rolled back.",
+              + " if a key cannot be rolled back, or if there are changes and --yes is missing.",
       footer = "  ringo rollback photos/2026/ --to 2026-12-01T08:00:00Z --yes")
   static void rollback(
       @Parameters(
