@@ -31,7 +31,7 @@ export function Share({ bucket, version }) {
     return ' ';
   };
   return html`
-    <${Prompt} label="Share" button="Create link" isDangerous read=${async () => forget()} action=${action}>
+    <${Prompt} label="Share" button="Create link" read=${async () => forget()} action=${action}>
       <p>Anybody with the link can download this content. The link ends early if the content is deleted or overwritten for good, or if your token is revoked.</p>
       <${Field} label="Valid for">
         <select name="validity" onChange=${forget}><option value="1h">1 hour</option><option value="1d">1 day</option><option value="7d">7 days</option></select>
