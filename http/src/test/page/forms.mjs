@@ -63,13 +63,21 @@ test('a name that exists is refused, and nothing of it changes', async (t) => {
   assert.doesNotMatch(await send('GET', 's3/taken/?versioning'), /Enabled/);
 });
 
-test('of two people who create a bucket at once, one is told that it exists', async (t) => {
+test('of two people who create a bucket, domain or table at once, one is told that it exists', async (t) => {
   const pages = [await openAt(t, '/#/'), await openAt(t, '/#/')];
-  const submits = await Promise.all(pages.map((page, i) => prepare(page, 'bucket', 'twins', `${i + 1}`)));
-  const messages = await Promise.all(submits.map((submit) => submit()));
-  const winner = messages.indexOf('Created.');
-  assert.match(messages[1 - winner], /already exists/);
-  assert.equal(await quotaOf('twins'), (winner + 1) * 1e9);
+  for (const kind of ['bucket', 'domain', 'table']) {
+    const name = `twin-${kind}`;
+    // Hold the first request back until the second is there.
+    const held = [];
+    for (const page of pages) {
+      await page.route(new RegExp(`/${name}(/$|\\?create)`), (route) => held.push(route) === 2 && held.forEach((one) => one.continue()), { times: 1 });
+    }
+    const submits = await Promise.all(pages.map((page, i) => prepare(page, kind, name, `${i + 1}`)));
+    const messages = await Promise.all(submits.map((submit) => submit()));
+    const winner = messages.indexOf('Created.');
+    assert.match(messages[1 - winner], /already exists/, kind);
+    if (kind === 'bucket') assert.equal(await quotaOf(name), (winner + 1) * 1e9);
+  }
 });
 
 test('an invalid bucket name gets the rule for names, and stores no object', async (t) => {
@@ -138,6 +146,10 @@ test('a request that fails does not look like "off" or "none"', async (t) => {
   await page.goto(`${url}/#settings/unread`);
   for (const name of ['Versioning', 'Public access', 'Lifecycle', 'CORS']) await page.getByRole('region', { name }).getByText('Unknown. Busy.').waitFor();
   assert.equal(await page.getByRole('button', { name: 'Enable …' }).count(), 0);
+  // The quota comes from a poll, whose last answer stays on the page.
+  await page.route(/usable&name=unread/, (route) => route.fulfill({ status: 503, json: { message: 'Busy.' } }));
+  await page.locator('body').dispatchEvent('visibilitychange');
+  await page.getByText('This page is not up to date: Busy.').waitFor();
   await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.getByLabel('Find a domain or table').fill('unread');
   await page.getByRole('row', { name: 'unread' }).getByText('not counted').waitFor();

@@ -61,14 +61,17 @@ test('people and workloads get the roles of their groups', async (t) => {
   ].flatMap((setting) => ['--set', `ringo.http.${setting}`])], port + 1);
   t.after(() => cluster.end().then(() => rmSync(directory, { recursive: true })));
   const admin = await cluster.token();
+  const send = async (method, path) => {
+    const reply = await fetch(`${url}/mon/${path}`, { method, headers: { Authorization: `Bearer ${admin}`, 'Ringo-Command': 's3' } });
+    assert.ok(reply.ok, `${path}: ${await reply.text()}`);
+  };
   for (const name of ['photos', 'salaries']) {
-    await cluster.command('create', name, '--unversioned');
-    await cluster.command('token', 'create', name, '--read', name, '--write', name);
-    await cluster.command('token', 'trust', name, '--issuer', issuer, '--audience', 'ringo', '--claim', `groups=${name}`);
+    await send('PUT', `s3/${name}/`);
+    await send('POST', `tokens/${name}?read=${name}&write=${name}`);
   }
-
-  await cluster.command('token', 'create', 'operators', '--admin', '*');
-  await cluster.command('token', 'trust', 'operators', '--issuer', issuer, '--audience', 'ringo', '--claim', 'groups=operators');
+  await send('POST', 'tokens/operators?admin=*');
+  await Promise.all(['photos', 'salaries', 'operators'].map((name) =>
+    cluster.command('token', 'trust', name, '--issuer', issuer, '--audience', 'ringo', '--claim', `groups=${name}`)));
 
   const visit = async (path) => {
     const context = await browser.newContext(DESK);
@@ -129,6 +132,6 @@ test('people and workloads get the roles of their groups', async (t) => {
   await operator.getByRole('button', { name: 'Sign in' }).click();
   await operator.getByText('Role for groups = photos').waitFor();
 
-  await cluster.command('token', 'revoke', 'photos');
+  await send('DELETE', 'tokens/photos');
   await ada.getByText('This token is invalid or has been revoked.').waitFor();
 });

@@ -5,8 +5,15 @@ import { test } from 'node:test';
 import { until } from './cluster.mjs';
 import { DESK, TIMEOUT_MS, browser, isAccessible, state, withTokens } from './support.mjs';
 
+async function expiredToken({ url, create }, name) {
+  const token = await create(name, 'read=*&expires=1s');
+  await until('the token has expired', async () => (await fetch(`${url}/mon/caller`, { headers: { Authorization: `Bearer ${token}` } })).status === 401);
+  return token;
+}
+
 test('the console asks for a token, and shows what it may see', async (t) => {
-  const { url, admin, ask, page, signIn } = await withTokens(t);
+  const node = await withTokens(t);
+  const { url, admin, ask, page, signIn } = node;
   await page.goto(url);
   await page.getByText('A token is required').waitFor();
   await isAccessible(page, 'the sign-in');
@@ -39,12 +46,11 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.locator('.domains tbody a').first().waitFor();
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
 
-  await page.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByLabel('Token').waitFor();
-  const { token: brief } = await ask('POST', '/mon/tokens/brief?read=events&expires=20s');
-  await signIn(brief);
   await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await page.locator('.health').waitFor();
+  // A token that really ran out here would have to outlast the slowest sign-in, so the next poll gets an expired one.
+  const headers = { Authorization: `Bearer ${await expiredToken(node, 'brief')}` };
+  await page.route(/ring\/health/, (route) => route.continue({ headers }), { times: 1 });
   await page.getByText('This token has expired.').waitFor();
   assert.equal(await page.locator('.health').count(), 0);
   await signIn(admin);
@@ -90,8 +96,7 @@ test('nothing of a person is left for the next, however the session ends', async
 
 test('the key form refuses mistakes, a new secret comes into view, and expired keys look expired', async (t) => {
   const { url, admin, ask, create, page, signIn } = await withTokens(t);
-  const old = await create('old', 'read=*&expires=1s');
-  await until('the key has expired', async () => (await fetch(`${url}/mon/caller`, { headers: { Authorization: `Bearer ${old}` } })).status === 401);
+  await expiredToken({ url, create }, 'old');
   await page.setViewportSize({ width: 1180, height: 400 });
   await page.goto(`${url}/#access`);
   await signIn(admin);

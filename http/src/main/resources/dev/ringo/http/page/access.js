@@ -5,7 +5,7 @@ import { Confirm, Copyable, Field, Form, errorMessage, useMore, usePoll } from '
 import { time } from './format.js';
 import { parseGrants, showGrants } from './grants.js';
 import { html, useEffect, useRef, useState } from './preact.js';
-import { administersCluster, caller } from './rights.js';
+import { administersCluster, caller, changesTokens } from './rights.js';
 
 const ABOUT = html`<a href="/page/guide.html?operations/tokens" target="_blank">About tokens</a>`;
 
@@ -67,7 +67,7 @@ function TokenRow({ token, onRevoked }) {
       <th scope="row">${name} ${isExpired && html`<span class="tag expired">expired</span>`}</th>
       <td>${showGrants(token)}${trust && html`<div class="dim">Role for ${trust.claim} = ${trust.value} at ${trust.issuer}</div>`}</td>
       <td class="wide">${expires ? time(new Date(expires)) : 'never'}</td>
-      <td>${!caller().person && html`
+      <td>${changesTokens() && html`
         <${Confirm} label="Revoke" isDangerous action=${() => api.revokeToken(name).then(onRevoked)}>
           Revoke ${name}? ${isExpired ? 'It has expired, so this only frees its name.' : 'Its share links and temporary credentials stop working too.'}${isOwn && ' You are signed in with it, and will be signed out.'}
         <//>`}</td>
@@ -90,7 +90,7 @@ function Tokens() {
         <tbody>${shown.map((token) => html`<${TokenRow} key=${token.name} token=${token} onRevoked=${() => forget(token.name)} />`)}</tbody>
       </table>
       ${more}
-      ${caller().person ? html`<p class="notice">With single sign-on or other temporary credentials, you cannot create or revoke keys. Sign in with an administrator's token for that. ${ABOUT}</p>`
+      ${!changesTokens() ? html`<p class="notice">With single sign-on or other temporary credentials, you cannot create or revoke keys. Sign in with an administrator's token for that. ${ABOUT}</p>`
         : html`<${NewKey} onCreated=${(token) => { setCreated(token); refresh(); }} />`}`}
     ${created && html`<${Secrets} created=${created} />`}`;
 }

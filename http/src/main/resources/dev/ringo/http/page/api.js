@@ -1,6 +1,5 @@
 // Requests to the gateway. Names and keys are bytes, percent-encoded in paths.
 
-import * as rights from './rights.js';
 import * as session from './session.js';
 
 const TIMEOUT_MS = 5000;
@@ -107,8 +106,6 @@ export async function signIn(token) {
   await send('/mon/caller', { headers: { Authorization: `Bearer ${token}` } }, READ_TIMEOUT_MS);
   session.keep(token);
 }
-
-export const isSignedIn = () => Boolean(rights.caller().name);
 
 export const caller = () => json('/mon/caller', READ_TIMEOUT_MS);
 

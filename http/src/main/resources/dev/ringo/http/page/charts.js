@@ -1,6 +1,6 @@
 // Charts of the request rate and latency in the last hour.
 
-import { errorMessage } from './components.js';
+import { Outdated } from './components.js';
 import { counted, millis, short, time } from './format.js';
 import { html, useEffect, useRef } from './preact.js';
 import UPlot from './uplot.js';
@@ -71,7 +71,7 @@ function Chart({ title, format, times, lines }) {
 
 export function Charts({ nodes = [], error }) {
   const all = seriesOf(nodes);
-  const failure = error && html`<p role="status">The charts are not up to date: ${errorMessage(error)}</p>`;
+  const failure = html`<${Outdated} what="The charts are" error=${error} />`;
   if (!all) return failure;
   // A cluster that is younger than an hour has no line before its first request.
   const busy = all.rates[0].findIndex((_, i) => all.rates.some((rates) => rates[i] > 0));

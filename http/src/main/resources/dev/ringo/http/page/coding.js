@@ -1,7 +1,7 @@
 // The erasure coding of a bucket or domain: its setting, and how far the conversion has come.
 
 import * as api from './api.js';
-import { Field, Form, errorMessage, usePoll } from './components.js';
+import { Field, Form, Outdated, errorMessage, usePoll } from './components.js';
 import { bytes, counted } from './format.js';
 import { html } from './preact.js';
 import { may } from './rights.js';
@@ -21,7 +21,7 @@ export function Coding({ domain }) {
   // A delay that is no whole number of days leaves the field empty, so that it is not replaced unnoticed.
   const presentDays = isOn ? /^(\d+)d$/.exec(coding.after)?.[1] : '7';
   return html`
-    ${error && html`<p role="status">This is not up to date: ${errorMessage(error)}</p>`}
+    <${Outdated} what="This is" error=${error} />
     <p>
       ${isOn ? `${coding.code}, for chunks older than ${coding.after}.` : 'Off.'}
       ${coding['coded-bytes'] > 0 && ` ${bytes(coding['coded-bytes'])} are coded, which saves ${bytes(coding['saved-bytes'])} on the disks.`}

@@ -56,6 +56,9 @@ export function usePoll(request, intervalMs) {
 /** Returns the message to display for a failed request. */
 export const errorMessage = (error) => (error instanceof ApiError ? error.message : 'The node is not responding.');
 
+/** Says that the last poll of something has failed, so that what is shown is not taken for the present state. */
+export const Outdated = ({ what, error }) => error && html`<p role="status">${what} not up to date: ${errorMessage(error)}</p>`;
+
 /** Shows the first items of a long list, and more at the press of a button. */
 export function useMore(items, first) {
   const [limit, setLimit] = useState(first);
@@ -146,7 +149,7 @@ export function Lazy({ summary, isOpen = false, children }) {
  * @param action receives the fields and the state. The dialog closes after it, unless it returns a message
  * @param children the content, or a function of the state that returns it
  */
-export function Dialog({ label, title, read, rereads, button = label, action, isDangerous, isCancelFirst, onClose, children }) {
+function Dialog({ label, title, read, rereads, button = label, action, isDangerous, isCancelFirst, onClose, children }) {
   const dialog = useRef();
   const [closing] = useState(() => new AbortController());
   const [{ state, error, isRead }, setResult] = useState({ isRead: !read });

@@ -10,7 +10,7 @@ import { Charts } from './charts.js';
 import { Jobs } from './jobs.js';
 import { Nodes } from './nodes.js';
 import { Overview } from './overview.js';
-import { usePoll, errorMessage } from './components.js';
+import { Outdated, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health, stateOf } from './health.js';
 import { administersCluster, caller, setCaller } from './rights.js';
@@ -54,10 +54,12 @@ function Cluster({ health, onChoose }) {
 function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode }) {
   const { value: opened, at, error, refresh } = usePoll(async () => path && api.domain(path), 10000);
   if (path && !at) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
-  if (opened?.bucket) return html`<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} onEdit=${refresh} ...${{ target, isFolder, health }} />`;
-  if (opened) return html`<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
+  const outdated = html`<${Outdated} what="This page is" error=${error} />`;
+  if (opened?.bucket) return html`${outdated}<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} onEdit=${refresh} ...${{ target, isFolder, health }} />`;
+  if (opened) return html`${outdated}<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
   return html`
-    ${path && html`
+    ${outdated}
+    ${path && !error && html`
       <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${caller().name && ', or your token may not read it'}.</p>`}
     <${Domains} key=${node} ...${{ health, node, onAnyNode }} />`;
 }

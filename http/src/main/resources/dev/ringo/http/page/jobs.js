@@ -1,7 +1,7 @@
 // The background jobs, summed over the nodes, and the items on which they keep failing or have stalled.
 
 import * as api from './api.js';
-import { errorMessage, usePoll } from './components.js';
+import { Outdated, usePoll } from './components.js';
 import { count, counted, nodeName, time, visible } from './format.js';
 import { html } from './preact.js';
 
@@ -20,7 +20,7 @@ const Row = ({ job }) => html`
 
 export function Jobs() {
   const { value, error } = usePoll(api.jobs, 5000);
-  const failure = error && html`<p role="status">The list of background jobs is not up to date: ${errorMessage(error)}</p>`;
+  const failure = html`<${Outdated} what="The list of background jobs is" error=${error} />`;
   if (!value) return failure;
   const unknown = [...value.unreachable, ...value.not_reporting];
   return html`

@@ -1,7 +1,7 @@
 // The node table (state, disk, memory, requests, metadata log, version) and the replicas that are catching up.
 
 import { bytes, counted, hostOf, nameOf, nodeName, short, span, time } from './format.js';
-import { Bar, errorMessage, useMore } from './components.js';
+import { Bar, Outdated, useMore } from './components.js';
 import { html } from './preact.js';
 
 const PAGE_SIZE = 8;
@@ -94,7 +94,7 @@ export function Nodes({ nodes, error, health, load, onChoose }) {
   const rows = all(nodes ?? [], health);
   const reachable = rows.filter((node) => node.ok).length;
   const [shown, more] = useMore(rows, PAGE_SIZE);
-  const failure = error && html`<p role="status">The list of nodes is not up to date: ${errorMessage(error)}</p>`;
+  const failure = html`<${Outdated} what="The list of nodes is" error=${error} />`;
   if (!nodes) return failure;
   return html`
     <section aria-labelledby="nodes">

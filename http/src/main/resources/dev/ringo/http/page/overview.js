@@ -4,6 +4,7 @@ import * as api from './api.js';
 import { errorMessage, usePoll } from './components.js';
 import { bytes, counted } from './format.js';
 import { html } from './preact.js';
+import { caller } from './rights.js';
 
 function TotalData({ isHealthy }) {
   const { value: total, error } = usePoll(api.totalData, (last) => Math.max(30000, 30 * (last?.count ?? 0)));
@@ -22,7 +23,7 @@ function Endpoint({ port }) {
 export const Overview = ({ health }) => html`
   <section aria-label="Overview">
     <dl class="overview">
-      <div><dt>Total data${api.isSignedIn() && ' that you may read'}</dt><dd><${TotalData} key=${health.state} isHealthy=${['ok', 'degraded'].includes(health.state) && health.unreachable.length === 0} /></dd></div>
+      <div><dt>Total data${caller().name && ' that you may read'}</dt><dd><${TotalData} key=${health.state} isHealthy=${['ok', 'degraded'].includes(health.state) && health.unreachable.length === 0} /></dd></div>
       <div><dt>S3 endpoint</dt><dd><${Endpoint} port=${health.s3_port} /></dd></div>
     </dl>
   </section>`;

@@ -4,6 +4,7 @@ import { encode } from './api.js';
 import { useRequest } from './components.js';
 import * as objects from './objects.js';
 import { html } from './preact.js';
+import { bytesOf } from './rights.js';
 
 const MEANINGS = {
   public: 'Anybody can download this.',
@@ -11,9 +12,6 @@ const MEANINGS = {
   'public listing': 'Anybody can list some or all keys, but not download them.',
   'access unknown': 'The bucket has a policy, which could not be read.',
 };
-
-/** Gives all spellings of a percent-encoded key the same form. */
-const bytesOf = (path) => path.replace(/%(..)/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 
 function labelOf(statements, path, isFolder) {
   const key = bytesOf(path);

@@ -52,7 +52,7 @@ export function setCaller(reported) {
  *
  * @param {string} encoded
  */
-const bytesOf = (encoded) => encoded.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+export const bytesOf = (encoded) => encoded.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 
 /**
  * @param {string} pattern NAME or NAME*
@@ -100,5 +100,8 @@ export const may = (action, domain, key) =>
 /** Returns the names that the caller may give to a new bucket, domain or table, each as NAME or NAME*. */
 export const creatableNames = () => current.may.admin.filter((grant) => !grant.includes('/'));
 
-/** Whether the caller may manage tokens and nodes. */
+/** Whether the caller may see all tokens and manage nodes. */
 export const administersCluster = () => current.may.admin.includes('*');
+
+/** Whether the caller may create and revoke tokens, which temporary credentials never may. */
+export const changesTokens = () => administersCluster() && !current.person;

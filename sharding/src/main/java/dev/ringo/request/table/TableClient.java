@@ -123,6 +123,7 @@ public final class TableClient {
   private final PolicyGate gate;
   private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
+  private final CreationQueue creations;
 
   public TableClient(
       ActorSystem<?> system,
@@ -134,6 +135,7 @@ public final class TableClient {
       PolicyGate gate,
       DomainInfos infos) {
     this.system = system;
+    creations = new CreationQueue(executor());
     Config ringo = system.settings().config().getConfig("ringo");
     this.view = view;
     this.rpc = rpc;
@@ -169,13 +171,17 @@ public final class TableClient {
         requests.checkNew(name).or(() -> ttl.flatMap(any -> DefaultTtls.checkName(name))),
         TableNotCreated::new,
         () ->
-            NewNames.withNewName(
-                catalog,
+            creations.add(
                 name,
-                isSame,
                 deadline,
-                TableNotCreated::new,
-                creation.andThen(TableCreation::begin)));
+                () ->
+                    NewNames.withNewName(
+                        catalog,
+                        name,
+                        isSame,
+                        deadline,
+                        TableNotCreated::new,
+                        creation.andThen(TableCreation::begin))));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

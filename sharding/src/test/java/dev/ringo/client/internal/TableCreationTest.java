@@ -105,6 +105,15 @@ final class TableCreationTest {
   }
 
   @Test
+  void ofTwoIdenticalCreationsOnOneNodeOneFindsThatTheTableExists() throws Exception {
+    DomainName name = DomainName.of("twins");
+    CompletionStage<CreateTableResult> other =
+        RingoClient.get(node.system(0)).table(name).create(FIVE);
+    assertThat(List.of(create(node, name, FIVE), await(other)))
+        .containsExactlyInAnyOrder(new TableCreated(5, 1), new TableExists(5, 1));
+  }
+
+  @Test
   void anInterruptedCreationBlocksNoDomain() throws Exception {
     DomainName name = interruptedCreation("domain");
     RingoClient client = RingoClient.get(node.system(0));
