@@ -112,6 +112,7 @@ test('a writer can neither destroy versions nor change settings', async (t) => {
 
 test('a key for one prefix sees that prefix, and writes only there', async (t) => {
   const { page, offered } = await signInWith(t, 'tenant', 'read=reports/app/*&write=reports/app/*');
+  await page.getByText('Key prefixes are not counted.').waitFor();
   assert.deepEqual(await offered('#settings/reports'), []);
   assert.deepEqual(await offered('#/reports'), []);
   assert.notDeepEqual(await offered(FOLDER), []);

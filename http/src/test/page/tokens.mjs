@@ -15,7 +15,7 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   const node = await withTokens(t);
   const { url, admin, ask, page, signIn } = node;
   await page.goto(url);
-  await page.getByText('A token is required').waitFor();
+  await page.getByText('A token is required.', { exact: true }).waitFor();
   await isAccessible(page, 'the sign-in');
   await signIn('admin.wrong');
   await page.getByText('This token is invalid or has been revoked.').waitFor();

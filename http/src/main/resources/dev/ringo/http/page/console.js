@@ -56,7 +56,7 @@ function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode
   if (path && !at) return html`<p role="status">${error ? errorMessage(error) : 'Loading …'}</p>`;
   const outdated = html`<${Outdated} what="This page is" error=${error} />`;
   if (opened?.bucket) return html`${outdated}<${Bucket} bucket=${opened} showsSettings=${page === 'settings'} onEdit=${refresh} ...${{ target, isFolder, health }} />`;
-  if (opened) return html`${outdated}<${Domain} domain=${opened} ...${{ target, isFolder, health }} />`;
+  if (opened) return html`${outdated}<${Domain} domain=${opened} onEdit=${refresh} ...${{ target, isFolder, health }} />`;
   return html`
     ${outdated}
     ${path && !error && html`

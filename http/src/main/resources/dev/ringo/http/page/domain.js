@@ -73,13 +73,16 @@ export const Storage = ({ domain }) => html`
     <${Lazy} summary="Erasure coding"><${Coding} domain=${domain} /><//>`}
   <${Lazy} summary="Replica placement"><${Replicas} domain=${domain} /><//>`;
 
-export function Domain({ domain, target, isFolder, health }) {
+export function Domain({ domain, target, isFolder, health, onEdit }) {
   const heading = useRef();
   const path = isFolder ? undefined : target;
   const folder = domain.table ? '' : folderOf(target ?? '');
   const [edits, setEdits] = useState(0);
   const changes = edits + useFinishedWork();
-  const onChange = () => setEdits((many) => many + 1);
+  const onChange = () => {
+    setEdits((many) => many + 1);
+    onEdit();
+  };
   useEffect(() => heading.current.focus(), [target, isFolder]);
   const mayRead = may('read', domain);
   const name = nameOf(domain.domain, domain.path);

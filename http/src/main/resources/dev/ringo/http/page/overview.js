@@ -4,13 +4,14 @@ import * as api from './api.js';
 import { errorMessage, usePoll } from './components.js';
 import { bytes, counted } from './format.js';
 import { html } from './preact.js';
-import { caller } from './rights.js';
+import { caller, readsPrefixes } from './rights.js';
 
 function TotalData({ isHealthy }) {
   const { value: total, error } = usePoll(api.totalData, (last) => Math.max(30000, 30 * (last?.count ?? 0)));
   if (error || !total) return html`<span class="dim">${error ? `Unknown. ${errorMessage(error)}` : 'Loading …'}</span>`;
+  if (readsPrefixes() && total.count === 0) return html`<span class="dim">Unknown. Key prefixes are not counted.</span>`;
   return html`
-    <b>${!(isHealthy && total.isComplete) && 'at least '}${bytes(total.size)}</b>
+    <b>${!(isHealthy && total.isComplete && !readsPrefixes()) && 'at least '}${bytes(total.size)}</b>
     <span class="dim">before replication, in ${counted(total.count, 'bucket, domain or table', 'buckets, domains and tables')}</span>`;
 }
 

@@ -97,6 +97,9 @@ export const may = (action, domain, key) =>
     matches(`${prefix}*`, key ?? ''),
   );
 
+/** Whether some of the caller's grants to read are for key prefixes, whose size the cluster does not know. */
+export const readsPrefixes = () => current.may.read.some((grant) => grant.includes('/'));
+
 /** Returns the names that the caller may give to a new bucket, domain or table, each as NAME or NAME*. */
 export const creatableNames = () => current.may.admin.filter((grant) => !grant.includes('/'));
 

@@ -68,7 +68,8 @@ export function SignIn({ reason, onDone }) {
       <section aria-labelledby="sign-in">
         <h1 id="sign-in">Sign in</h1>
         <${Provider} ...${{ offer, onDone }} />
-        <p>${offer?.console && isFirstVisit ? 'You can also use a token.' : reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
+        <p>${!isFirstVisit ? reason : offer?.console ? 'You can also use a token.' : 'A token is required.'}</p>
+        <p>Enter your token, or the RINGO_SECRET_KEY with which the node was started. <a href="/page/guide.html?operations/tokens" target="_blank">How to get a token</a></p>
         <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
           <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
         <//>
