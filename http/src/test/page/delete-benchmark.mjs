@@ -1,5 +1,5 @@
-// Times the deletion of a folder in the console, beside `mc rm --recursive` on Ringo and on MinIO.
-// Requires minio and mc on the PATH. The argument is the number of objects, by default 100,000.
+// Times the deletion of a folder in the console, beside `mc rm --recursive` on the same node.
+// Requires MinIO's mc on the PATH. The argument is the number of objects, by default 100,000.
 
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
@@ -17,17 +17,12 @@ const RINGO = fileURLToPath(new URL('../../../../ringo', import.meta.url));
 const TIMEOUT_MS = 1_800_000;
 const objects = Number(process.argv[2] ?? 100_000);
 const directory = mkdtempSync(join(tmpdir(), 'ringo-delete-'));
-const first = await freePorts(5);
-const [http, s3, remoting, minio, minioConsole] = Array.from({ length: 5 }, (_, i) => first + i);
-const secret = randomBytes(16).toString('hex');
+const http = await freePorts(3);
+const [s3, remoting] = [http + 1, http + 2];
 const env = {
   ...process.env,
-  MINIO_ROOT_USER: 'bench',
-  MINIO_ROOT_PASSWORD: secret,
-  MINIO_UPDATE: 'off',
   MC_CONFIG_DIR: join(directory, 'mc'),
-  MC_HOST_ringo: `http://bench:${secret}@127.0.0.1:${s3}`,
-  MC_HOST_minio: `http://bench:${secret}@127.0.0.1:${minio}`,
+  MC_HOST_ringo: `http://any:anything@127.0.0.1:${s3}`,
 };
 
 const mc = async (...words) => (await promisify(execFile)('mc', words, { env, maxBuffer: Infinity, timeout: TIMEOUT_MS })).stdout;
@@ -43,13 +38,9 @@ async function time(label, bucket, remove) {
   console.log(`${seconds.toFixed(1).padStart(7)} s  ${label}`);
 }
 
-const withMc = (bucket) => mc('rm', '--recursive', '--force', `${bucket}/folder/`);
-
-const servers = [
-  [RINGO, 'start', `--data=${directory}/ringo`, `--http-port=${http}`, `--s3-port=${s3}`, `--port=${remoting}`],
-  ['minio', 'server', `${directory}/minio`, `--address=127.0.0.1:${minio}`, `--console-address=127.0.0.1:${minioConsole}`],
-].map(([program, ...words]) => spawn(program, words, { env, stdio: 'ignore' }));
-const ended = servers.map((server) => once(server, 'exit'));
+const options = [`--data=${directory}/ringo`, `--http-port=${http}`, `--s3-port=${s3}`, `--port=${remoting}`];
+const node = spawn(RINGO, ['start', ...options], { stdio: 'ignore' });
+const ended = once(node, 'exit');
 let browser;
 try {
   mkdirSync(join(directory, 'folder'));
@@ -66,11 +57,10 @@ try {
     await page.getByText(`Deleted ${total} of ${total} objects`).waitFor();
   });
   await page.close();
-  await time('mc on Ringo', 'ringo/client', withMc);
-  await time('mc on MinIO', 'minio/client', withMc);
+  await time('mc', 'ringo/client', (bucket) => mc('rm', '--recursive', '--force', `${bucket}/folder/`));
 } finally {
   await browser?.close();
-  servers.forEach((server) => server.kill('SIGKILL'));
-  await Promise.all(ended);
+  node.kill('SIGKILL');
+  await ended;
   rmSync(directory, { recursive: true });
 }
