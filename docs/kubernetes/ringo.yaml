@@ -1,4 +1,4 @@
-# A three-node Ringo cluster; see docs/operations/kubernetes.md.
+# A three-node Ringo cluster; see docs/operations/install.md#run-on-kubernetes.
 
 apiVersion: v1
 kind: ConfigMap

@@ -8,21 +8,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Some domains or tables cannot be read or written.
-          runbook: docs/operations/most-nodes-lost.md
+          runbook: docs/operations/recover.md#most-nodes-are-lost
       - alert: RingoNoLeader
         expr: ringo_metadata_has_leader == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: The node at {{ $labels.instance }} reaches no majority, and rejects writes.
-          runbook: docs/operations/most-nodes-lost.md
+          runbook: docs/operations/recover.md#most-nodes-are-lost
       - alert: RingoVoterMissing
         expr: max(ringo_metadata_voters - ringo_metadata_voters_up) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} voters of the metadata log are down and have not been replaced.'
-          runbook: docs/operations/replace-a-machine.md
+          runbook: docs/operations/nodes.md#replace-a-machine-or-a-disk
       - alert: RingoMetadataLag
         expr: ringo_metadata_lag_entries > 100
         for: 5m
@@ -36,35 +36,35 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $value }} nodes reject writes, at least those of the largest size.'
-          runbook: docs/operations/disk-full.md
+          runbook: docs/operations/space.md#disk-full
       - alert: RingoNodeMissing
         expr: max(ringo_cluster_nodes_missing) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} nodes are unreachable and did not leave the cluster.'
-          runbook: docs/operations/replace-a-machine.md
+          runbook: docs/operations/nodes.md#replace-a-machine-or-a-disk
       - alert: RingoDiskBroken
         expr: max(ringo_cluster_stores_retired) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} nodes have broken data disks.'
-          runbook: docs/operations/broken-disk.md
+          runbook: docs/operations/nodes.md#survive-and-replace-a-broken-disk
       - alert: RingoDiskSlow
         expr: max by (node) (ringo_cluster_store_slow) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.node }} is slow. Stop other work on it, or replace it.
-          runbook: docs/operations/broken-disk.md
+          runbook: docs/operations/nodes.md#survive-and-replace-a-broken-disk
       - alert: RingoNodeDown
         expr: up{job="ringo"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The node at {{ $labels.instance }} cannot be scraped.
-          runbook: docs/operations/replace-a-machine.md
+          runbook: docs/operations/nodes.md#replace-a-machine-or-a-disk
       - alert: RingoUnderReplicated
         expr: max(ringo_cluster_chunks_incomplete) > 0
         for: 30m
@@ -78,35 +78,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The job {{ $labels.name }} on {{ $labels.instance }} keeps failing or has stalled.
-          runbook: docs/operations/jobs.md
+          runbook: docs/operations/monitor.md#check-the-background-jobs
       - alert: RingoDiskFillsUp
         expr: ringo_disk_size_bytes > 0 and predict_linear(ringo_disk_free_bytes[6h], 3 * 86400) < 0
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.instance }} will be full within three days.
-          runbook: docs/operations/disk-full.md
+          runbook: docs/operations/space.md#disk-full
       - alert: RingoClockJumped
         expr: max(ringo_clock_untrusted) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: The clocks jumped, so no value expires and no lock ends.
-          runbook: docs/operations/keep.md
+          runbook: docs/operations/keep.md#retention-locks-and-legal-holds
       - alert: RingoRemovalPaused
         expr: max(ringo_removal_paused - ringo_clock_untrusted) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: Most nodes are missing, or a recovery is unconfirmed, so nothing is deleted, erased or expired.
-          runbook: docs/operations/keep.md
+          runbook: docs/operations/keep.md#retention-locks-and-legal-holds
       - alert: RingoDamage
         expr: ringo_damaged_regions > 0 or ringo_disk_error > 0
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.instance }} is full, or has I/O errors or unrepaired corruption.
-          runbook: docs/operations/damaged-data.md
+          runbook: docs/operations/recover.md#damaged-data
       - alert: RingoCertificateExpiresSoon
         expr: min(ringo_cluster_certificate_remaining_seconds) < 14 * 86400
         for: 10m
@@ -157,21 +157,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A subscription is {{ $value | humanizeDuration }} behind. Check that its program runs.
-          runbook: docs/operations/subscriptions.md
+          runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions
       - alert: RingoSubscriptionBroken
         expr: max(ringo_subscriptions{state=~"expired|deleted|invalid"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: A subscription has missed entries, or has lost its domain or its position.
-          runbook: docs/operations/subscriptions.md
+          runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions
       - alert: RingoSubscriptionLagUnknown
         expr: max(ringo_subscriptions{state="unknown"}) > 0 or max(ringo_subscriptions_complete) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The lag of some subscriptions is unknown.
-          runbook: docs/operations/subscriptions.md
+          runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions
       - alert: RingoRequestsFail
         expr: >-
           sum(rate(ringo_http_request_duration_seconds_count{code=~"408|5.."}[5m]))

@@ -62,14 +62,14 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: A subscription is 16m 0s behind. Check that its program runs.
-              runbook: docs/operations/subscriptions.md
+              runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions
       - eval_time: 16m
         alertname: RingoSubscriptionLagUnknown
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The lag of some subscriptions is unknown.
-              runbook: docs/operations/subscriptions.md
+              runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions
       - {eval_time: 19m, alertname: RingoSubscriptionBroken}
       - eval_time: 20m
         alertname: RingoSubscriptionBroken
@@ -77,4 +77,4 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: A subscription has missed entries, or has lost its domain or its position.
-              runbook: docs/operations/subscriptions.md
+              runbook: docs/operations/monitor.md#watch-the-lag-of-subscriptions

@@ -16,14 +16,14 @@ import java.util.stream.Stream;
  * @param works the requests that still succeed
  * @param todo the action that solves the problem
  * @param command a command for it, or for more information; empty if there is none
- * @param page of the documentation, such as {@code operations/disk-full}
+ * @param page of the documentation, such as {@code operations/space#disk-full}
  */
 public record Advice(String works, String todo, String command, String page) {
 
   private static final String ALL = "Everything can be read and written.";
-  private static final String MOST_LOST = "operations/most-nodes-lost";
-  private static final String REPLACE = "operations/replace-a-machine";
-  private static final String ADD_NODES = "operations/add-and-remove-nodes";
+  private static final String MOST_LOST = "operations/recover#most-nodes-are-lost";
+  private static final String REPLACE = "operations/nodes#replace-a-machine-or-a-disk";
+  private static final String ADD_NODES = "operations/nodes";
   private static final String PROGRAM = "./ringo";
   private static final String START = PROGRAM + " start";
   private static final String JOIN = " --join HOST:PORT";
@@ -46,37 +46,37 @@ public record Advice(String works, String todo, String command, String page) {
       new Advice(
           "Remove the cause that this command shows. The job then continues by itself.",
           "./ringo jobs",
-          "operations/jobs");
+          "operations/monitor#check-the-background-jobs");
 
   static final Advice SPACE_FOR_FRAGMENTS =
       new Advice(
           "Free up space on the nearly full nodes, or add nodes. They get fragments again after a delay, which is longer if they were often full.",
           "./ringo ring",
-          "operations/disk-full");
+          "operations/space#disk-full");
 
   static final Advice REPLACE_DISK =
       new Advice(
           "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",
           "./ringo status",
-          "operations/broken-disk");
+          "operations/nodes#survive-and-replace-a-broken-disk");
 
   static final Advice SLOW_DISK =
       new Advice(
           "Stop other work on the slow node's disk, or replace it. The store is used again once it keeps up.",
           "iostat -x 5",
-          "operations/broken-disk");
+          "operations/nodes#survive-and-replace-a-broken-disk");
 
   static final Advice SCRUB =
       new Advice(
           "Damage is repaired if any replica is intact. Put the objects that this command names again, or delete them. 'ringo salvage' and 'ringo restore' repair large ones from copies of directories or from a backup. If damage stays without a name, see 'ringo scrub --discard'.",
           "./ringo scrub --status",
-          "operations/damaged-data");
+          "operations/recover#damaged-data");
 
   static final Advice CHOOSE_HISTORY =
       new Advice(
           "Nodes were restored or copied. Stop those of one history, and salvage their directories.",
           "",
-          "operations/damaged-data");
+          "operations/recover#damaged-data");
 
   static final Advice RENEW =
       new Advice(
@@ -89,7 +89,7 @@ public record Advice(String works, String todo, String command, String page) {
           "This should never happen: keep the directories and the logs of the nodes, and report"
               + " it.",
           "./ringo ring",
-          "operations/damaged-data");
+          "operations/recover#damaged-data");
 
   /** Says what works despite all problems, not only the one that this advice solves. */
   Advice limitedBy(ClusterHealth health) {
@@ -162,7 +162,7 @@ public record Advice(String works, String todo, String command, String page) {
             + node
             + " lacks permission for some of its files, which may be intact. Run this as root on its machine.",
         command,
-        "operations/jobs");
+        "operations/monitor#check-the-background-jobs");
   }
 
   static Advice moreNodes(ClusterHealth health) {
@@ -189,14 +189,14 @@ public record Advice(String works, String todo, String command, String page) {
       return new Advice(
           "Raise the node's limit of open files (ulimit -n, or LimitNOFILE in systemd), and restart it.",
           "./ringo ring",
-          "operations/restart-and-upgrade");
+          "operations/upgrade");
     }
     return new Advice(
         health.onDisk()
             ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace it."
             : "Add nodes, or raise ringo.memory.max-bytes.",
         "./ringo ring",
-        "operations/disk-full");
+        "operations/space#disk-full");
   }
 
   private static String startNew(ClusterHealth health) {
@@ -262,7 +262,7 @@ public record Advice(String works, String todo, String command, String page) {
       return new Advice(
           "Bring back the disks with the other fragments. If you have only copies of their directories, salvage them together with those of the remaining nodes. Otherwise restore the bucket from a backup. After that, add nodes until all fragments have a place.",
           "./ringo salvage NODE_DIRECTORY...",
-          "operations/erasure-coding");
+          "operations/space#erasure-coding");
     }
     return new Advice(
         "If this persists, restore the affected domains and tables from a backup. If a chunk has one replica by design, 'ringo accept-loss' gives up its values, so that the others can be used.",

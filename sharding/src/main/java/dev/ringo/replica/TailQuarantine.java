@@ -131,7 +131,7 @@ public final class TailQuarantine {
     health.quarantined(name);
     LOG.warn(
         "Saved {} entries of {} that the other replicas lack as {}. They were not acknowledged,"
-            + " unless another node has lost data: see docs/operations/damaged-data.md",
+            + " unless another node has lost data: see docs/operations/recover.md#damaged-data",
         tail.get(tail.size() - 1).last(),
         replica.info().domain(),
         name);

@@ -148,7 +148,7 @@ final class ClusterHealthTest {
     assertThat(failing.state()).isEqualTo(State.DEGRADED);
     assertThat(failing.summary()).contains("scrub keeps failing", "1@h", "a chunk: broken");
     assertThat(failing.since()).contains(Instant.EPOCH);
-    advises(failing, "./ringo jobs", "operations/jobs");
+    advises(failing, "./ringo jobs", "operations/monitor#check-the-background-jobs");
     assertThat(health(scrubbing(JobStatus.State.STALLED)).state()).isEqualTo(State.DEGRADED);
     assertThat(health(chunks(1, 0, 1, 0), scrubbing(JobStatus.State.FAILING)).state())
         .isEqualTo(State.UNDER_REPLICATED);
@@ -316,7 +316,7 @@ final class ClusterHealthTest {
     assertThat(moving.advice()).contains(Advice.SLOW_DISK);
     assertThat(withSlowStore(chunks(2, 0, 2, 1), Activity.ACTIVE).advice())
         .map(Advice::page)
-        .contains("operations/most-nodes-lost");
+        .contains("operations/recover#most-nodes-are-lost");
   }
 
   @Test
@@ -456,19 +456,19 @@ final class ClusterHealthTest {
     advises(
         health(chunks(2, 0, 2, 0), IDLE, IDLE),
         "./ringo start --data DIRECTORY --join HOST:PORT",
-        "operations/add-and-remove-nodes");
+        "operations/nodes");
     advises(
         health(on(new Report(Optional.of("full"), 0, 2, 0, 0, 0, 0))),
         "./ringo ring",
-        "operations/disk-full");
+        "operations/space#disk-full");
     advises(
         health(on(new Report(Optional.empty(), 1, 2, 0, 1, 0, 0))),
         "./ringo scrub --status",
-        "operations/damaged-data");
+        "operations/recover#damaged-data");
     advises(
         since(Map.of(), Map.of()),
         "./ringo start --data DIRECTORY/ID --as-before",
-        "operations/replace-a-machine");
+        "operations/nodes#replace-a-machine-or-a-disk");
 
     String gone = "ringo-%032x@h".formatted(9);
     Outage outage =
@@ -490,16 +490,16 @@ final class ClusterHealthTest {
     advises(
         health(chunks(1, 0, 1, 1), IDLE),
         "./ringo accept-loss DOMAIN",
-        "operations/most-nodes-lost");
+        "operations/recover#most-nodes-are-lost");
     advises(
         ClusterHealth.of(
             members, List.of(missing), chunks(1, 0, 1, 1), outage, MetadataHealth.UNKNOWN),
         "./ringo forget " + gone,
-        "operations/most-nodes-lost");
+        "operations/recover#most-nodes-are-lost");
     advises(
         health(chunks(1, 0, 0, 0), List.of(member(0, true, Optional.of(IDLE))), List.of(missing)),
         "./ringo start --data DIRECTORY/%032x --as-before".formatted(9),
-        "operations/replace-a-machine");
+        "operations/nodes#replace-a-machine-or-a-disk");
   }
 
   private static final String GONE = "ringo-%032x@h".formatted(9);
@@ -563,11 +563,11 @@ final class ClusterHealthTest {
             incomplete(new Outage.Causes(true, Optional.empty(), List.of()), stalled, GONE)
                 .advice())
         .map(Advice::page)
-        .contains("operations/replace-a-machine");
+        .contains("operations/nodes#replace-a-machine-or-a-disk");
 
     ClusterHealth awaiting = offline(0, List.of(GONE), GONE, UNRELATED);
     assertThat(awaiting.summary()).startsWith("1 chunk is offline: no in-sync replica is reach");
-    advises(awaiting, "./ringo forget " + GONE, "operations/most-nodes-lost");
+    advises(awaiting, "./ringo forget " + GONE, "operations/recover#most-nodes-are-lost");
     assertThat(offline(0, List.of(), UNRELATED).summary())
         .startsWith("1 chunk is offline: the files of all in-sync replicas are damaged or missing");
   }
@@ -577,10 +577,10 @@ final class ClusterHealthTest {
     for (List<String> awaited : List.of(List.<String>of(), List.of("a node with a broken disk"))) {
       ClusterHealth health = offline(1, awaited);
       says(health, State.SOME_UNAVAILABLE, "1 chunk is offline: too few fragments are reachable.");
-      advises(health, "./ringo salvage NODE_DIRECTORY...", "operations/erasure-coding");
+      advises(health, "./ringo salvage NODE_DIRECTORY...", "operations/space#erasure-coding");
     }
     advises(
-        offline(1, List.of(GONE), GONE), "./ringo forget " + GONE, "operations/most-nodes-lost");
+        offline(1, List.of(GONE), GONE), "./ringo forget " + GONE, "operations/recover#most-nodes-are-lost");
   }
 
   @Test
@@ -643,7 +643,7 @@ final class ClusterHealthTest {
             outage,
             MetadataHealth.UNKNOWN),
         "./ringo start --in-memory --id " + gone.id() + " --join HOST:PORT",
-        "operations/replace-a-machine");
+        "operations/nodes#replace-a-machine-or-a-disk");
   }
 
   @Test

@@ -129,7 +129,7 @@ public final class ConnectionLog {
     return lines.stream().map(Optional::of).toList();
   }
 
-  /** The fields of {@code docs/operations/access-log.md}. Null ones are omitted. */
+  /** The fields of {@code docs/operations/monitor.md#log-requests}. Null ones are omitted. */
   private record Line(
       @JsonSerialize(using = ToStringSerializer.class) Instant time,
       String requestId,

@@ -1,4 +1,4 @@
-// A page of the documentation that comes with the node, such as guide.html?operations/disk-full.
+// A page of the documentation that comes with the node, such as guide.html?operations/space#disk-full.
 
 import { marked } from './marked.js';
 

@@ -244,7 +244,7 @@ final class StatusTest {
         .contains(
             "\"command\":\"./ringo start --data DIRECTORY/"
                 + A.id()
-                + " --as-before\",\"page\":\"operations/replace-a-machine\"}");
+                + " --as-before\",\"page\":\"operations/nodes#replace-a-machine-or-a-disk\"}");
   }
 
   @ParameterizedTest
@@ -324,13 +324,13 @@ final class StatusTest {
         "jszip.js",
         "docs/guides/s3.md",
         "docs/guides/tables.md",
-        "docs/operations/add-and-remove-nodes.md",
-        "docs/operations/damaged-data.md",
-        "docs/operations/disk-full.md",
-        "docs/operations/jobs.md",
+        "docs/operations/nodes.md",
+        "docs/operations/recover.md#damaged-data",
+        "docs/operations/space.md#disk-full",
+        "docs/operations/monitor.md#check-the-background-jobs",
         "docs/operations/monitor.md",
-        "docs/operations/most-nodes-lost.md",
-        "docs/operations/replace-a-machine.md"
+        "docs/operations/recover.md#most-nodes-are-lost",
+        "docs/operations/nodes.md#replace-a-machine-or-a-disk"
       })
   void theNodeHasWhatTheConsoleUses(String name) {
     Reply reply = gateway.get("/page/" + name);

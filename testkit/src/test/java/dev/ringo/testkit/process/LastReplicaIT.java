@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The drill of {@code docs/operations/most-nodes-lost.md}: two of three disks are lost for good.
+ * The drill of {@code docs/operations/recover.md#most-nodes-are-lost}: two of three disks are lost for good.
  */
 @Tag("nightly")
 final class LastReplicaIT {
