@@ -39,7 +39,7 @@ class DocsTest(unittest.TestCase):
         self.assertEqual(0, result.failed, "".join(output))
 
     def test_copying_old_directories(self) -> None:
-        page = (DOCS / "guides" / "from-ringo.md").read_text("utf-8").replace("127.0.0.1:15000", os.environ["RINGO_HOST"])
+        page = (DOCS / "guides" / "from-erlang.md").read_text("utf-8").replace("127.0.0.1:15000", os.environ["RINGO_HOST"])
         program = textwrap.dedent(page.split("Write `bring_over.py`:\n")[1].split("\n<!--")[0])
         first, second, third = (frame(b"key", value, random=i) for i, value in enumerate((b"a", b"b", b"c")))
         replicas = {"one": (0, first), "two": (1, third), "three": (0, first + second), "four": (7, b"")}

@@ -88,9 +88,16 @@ final class OutsideProjectIT {
     return Files.readString(ROOT.resolve("docs").resolve(name));
   }
 
+  /** Returns the tutorial's section on Java. {@link DocumentedCommandsIT} runs the others. */
+  private static String javaTutorial() throws IOException {
+    String page = page("getting-started/start.md");
+    int start = page.indexOf("\n## In Java\n");
+    return page.substring(start, page.indexOf("\n## ", start + 1));
+  }
+
   @Test
   void theFirstProgramRunsAsItStandsOnItsPage() throws Exception {
-    String page = page("getting-started/start-java.md");
+    String page = javaTutorial();
     Map<Integer, Integer> ports = new HashMap<>();
     for (int port : PORTS) {
       ports.put(port, PortRange.firstOf(3));
@@ -103,7 +110,7 @@ final class OutsideProjectIT {
 
   @Test
   void theEmbeddedNodeRunsAsItStandsOnItsPage() throws Exception {
-    write(POM, PageExample.filesOf(page("getting-started/start-java.md")).get(POM));
+    write(POM, PageExample.filesOf(javaTutorial()).get(POM));
     follow(page("guides/embed.md"), Map.of(25530, PortRange.firstOf(1)));
   }
 
@@ -175,7 +182,7 @@ final class OutsideProjectIT {
               <artifactId>ringo-testkit</artifactId>
             </dependency>
         """;
-    String pom = PageExample.filesOf(page("getting-started/start-java.md")).get(POM);
+    String pom = PageExample.filesOf(javaTutorial()).get(POM);
     String versions = versionsOfSpringBoot(page("reference/java-client.md"));
     write(POM, pom.replaceFirst("  <dependencies>\n", versions + testkit));
     write(MAIN, THREE_MEMBERS);
