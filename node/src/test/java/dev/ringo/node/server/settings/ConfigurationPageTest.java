@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,24 +13,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * The pages for operators and for contributors together list each setting once, with its default.
- */
+/** The page for operators lists each setting once, with its default, except the internal ones. */
 final class ConfigurationPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
-  private static final Path INTERNAL_PAGE =
-      Path.of("..", "docs", "internals", "internal-settings.md");
 
   /** Matches the key, the default, its unit, the default on disk, and the meaning. */
   private static final Pattern ROW =
       Pattern.compile(
           "\\| `(ringo\\.[^`]+)` \\| `([^`]*)`( \\w+)?(?:, on disk `([^`]+)`)? \\| (\\S.*) \\|");
 
-  /** Keys that neither page lists. They are no constants because Akka reads them. */
+  /** Keys that the page omits. They are no constants because Akka reads them. */
   private static final Pattern INTERNAL =
       Pattern.compile(
           String.join(
@@ -43,8 +39,7 @@ final class ConfigurationPageTest {
   private record Row(String key, String byDefault, String unit, String onDisk) {}
 
   private static List<Row> rows() throws IOException {
-    return Stream.concat(
-            Files.readAllLines(PAGE).stream(), Files.readAllLines(INTERNAL_PAGE).stream())
+    return Files.readAllLines(PAGE).stream()
         .filter(line -> line.startsWith("| `ringo."))
         .map(ConfigurationPageTest::row)
         .toList();
@@ -56,11 +51,15 @@ final class ConfigurationPageTest {
     return new Row(row.group(1), row.group(2), row.group(3), row.group(4));
   }
 
+  /** Tells whether the setting's comment in its {@code reference.conf} reserves it for tests. */
+  private static boolean isMarkedInternal(ConfigValue value) {
+    return value.origin().comments().stream().anyMatch(line -> line.startsWith(" Internal. "));
+  }
+
   private static Map<String, String> settings(Config config) {
     Map<String, String> settings = new TreeMap<>();
-    config
-        .getConfig("ringo")
-        .entrySet()
+    config.getConfig("ringo").entrySet().stream()
+        .filter(entry -> !isMarkedInternal(entry.getValue()))
         .forEach(
             entry -> {
               String value = entry.getValue().unwrapped().toString();
