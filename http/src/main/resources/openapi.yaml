@@ -2130,7 +2130,7 @@ components:
             $ref: '#/components/schemas/Error'
   headers:
     terms:
-      description: Is in the reply to a table's batch, and to a write with `ttl`, `deadline`, `increment` or `extend`. A node of release 0.3.0 omits it, and ignores `ttl` and `deadline` in a put
+      description: Is in the reply to a table's batch, and to a write with `ttl`, `deadline`, `increment` or `extend`. A node that omits it is not upgraded yet, and ignores `ttl` and `deadline` in a put
       schema: {type: string, enum: [applied]}
   schemas:
     MemberOperation:

@@ -70,7 +70,7 @@ public interface Domain<K, V> {
   /** Permanently deletes the domain and all of its values. */
   CompletionStage<DeleteResult> delete();
 
-  /** Adds a value under a key. */
+  /** Adds a value under a key. In a bucket without versioning, it replaces the value. */
   CompletionStage<PutResult> put(K key, V value);
 
   CompletionStage<PutResult> put(K key, V value, PutOptions options);

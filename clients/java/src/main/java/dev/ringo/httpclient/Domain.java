@@ -207,7 +207,9 @@ public final class Domain<K, V> {
     }
   }
 
-  /** Adds a value under a key, exactly once. */
+  /**
+   * Adds a value under a key, exactly once. In a bucket without versioning, it replaces the value.
+   */
   public PutResult put(K key, V value) {
     return put(key, value, PutOptions.DEFAULT);
   }

@@ -18,7 +18,7 @@ public final class ExitCode {
   /** A domain, table or key does not exist. */
   public static final int NOT_FOUND = 5;
 
-  /** A key of a table has another version than expected, or a key is not absent. */
+  /** A write's condition does not hold, a token exists, or a salvage has skipped conflicts. */
   public static final int CONFLICT = 6;
 
   private ExitCode() {}

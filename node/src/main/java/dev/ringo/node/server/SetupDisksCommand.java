@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "setup-disks",
     description = {
       "Sets up and starts a systemd service for each disk of this machine.",
-      "They share ringo.conf, and have their own ports, heaps and certificates. Run it again to add or replace a disk: it stops and removes nothing."
+      "They share ringo.conf, and have their own ports, heaps and certificates. Run it again to add or replace a disk: it neither stops nor removes a node."
     },
     footer = "  sudo ringo setup-disks /mnt/disk1 /mnt/disk2")
 public final class SetupDisksCommand implements Callable<Integer> {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "Imports the values that only node directories or their quarantined replicas have, and"
           + " repairs the large values that the cluster cannot read.",
       "Never changes the directories. Run the same command again to resume. Exits with 6 if"
-          + " values were skipped because they could undo later writes."
+          + " it has skipped values that could undo later writes, and imported the others."
     },
     footer = {
       "  ringo salvage old/4ad594cc5efbab13f5ff471b5d16b9c6",

@@ -148,7 +148,10 @@ public final class DomainCommands {
 
   @Command(
       name = "put",
-      description = "Adds a value under a key: the argument, a file, or standard input.",
+      description = {
+        "Adds a value under a key, or replaces it in a bucket without versioning.",
+        "The value is the argument, a file, or standard input."
+      },
       footer = {
         "  ringo put archive greeting 'hello, world'",
         "  ringo put archive photo --file photo.jpg",
