@@ -57,7 +57,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.node }} is slow. Stop other work on it, or replace it.
-          runbook: docs/operations/nodes.md#survive-and-replace-a-broken-disk
+          runbook: docs/operations/nodes.md#a-slow-disk
       - alert: RingoNodeDown
         expr: up{job="ringo"} == 0
         for: 5m
@@ -92,14 +92,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The clocks jumped, so no value expires and no lock ends.
-          runbook: docs/operations/keep.md#retention-locks-and-legal-holds
+          runbook: docs/operations/keep.md#if-removal-is-paused
       - alert: RingoRemovalPaused
         expr: max(ringo_removal_paused - ringo_clock_untrusted) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: Most nodes are missing, or a recovery is unconfirmed, so nothing is deleted, erased or expired.
-          runbook: docs/operations/keep.md#retention-locks-and-legal-holds
+          runbook: docs/operations/keep.md#if-removal-is-paused
       - alert: RingoDamage
         expr: ringo_damaged_regions > 0 or ringo_disk_error > 0
         for: 1h

@@ -71,7 +71,7 @@ test('a standby shows its lag, and why its mirror has stopped', async (t) => {
   await page.getByText('The mirror has stopped for 1 bucket or domain. What to do').waitFor();
   assert.match(await page.textContent('.standbys li'), /^copy: <img .*x{200}$/);
   const guide = await page.getByRole('link', { name: 'What to do' }).getAttribute('href');
-  assert.match(await send(`/page/docs/${guide.split('?')[1]}.md`), /^## If a bucket stops$/m);
+  assert.match(await send(`/page/docs/${guide.split(/[?#]/)[1]}.md`), /^## If a bucket stops$/m);
   await fits(page);
   await isAccessible(page, 'a stopped mirror');
 
@@ -143,7 +143,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
 
   cluster.kill(1);
   await state(page, 'unavailable');
-  assert.match(await row(page, 'What to do'), /ringo forget ringo-.* ringo-.*most nodes lost$/);
+  assert.match(await row(page, 'What to do'), /ringo forget ringo-.* ringo-.*most nodes are lost$/);
   await page.locator('.nodes [data-state=bad]').nth(1).waitFor();
   await page.getByText(/no leader; .*ringo forget/).waitFor();
   await isAccessible(page, 'no majority');

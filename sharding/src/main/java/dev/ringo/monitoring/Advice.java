@@ -16,14 +16,15 @@ import java.util.stream.Stream;
  * @param works the requests that still succeed
  * @param todo the action that solves the problem
  * @param command a command for it, or for more information; empty if there is none
- * @param page of the documentation, such as {@code operations/space#disk-full}
+ * @param page of the manual, with the anchor of a section if the page has other subjects too, such
+ *     as {@code operations/space#disk-full}
  */
 public record Advice(String works, String todo, String command, String page) {
 
   private static final String ALL = "Everything can be read and written.";
   private static final String MOST_LOST = "operations/recover#most-nodes-are-lost";
   private static final String REPLACE = "operations/nodes#replace-a-machine-or-a-disk";
-  private static final String ADD_NODES = "operations/nodes";
+  private static final String ADD_NODES = "operations/nodes#add-a-node";
   private static final String PROGRAM = "./ringo";
   private static final String START = PROGRAM + " start";
   private static final String JOIN = " --join HOST:PORT";
@@ -34,13 +35,16 @@ public record Advice(String works, String todo, String command, String page) {
   }
 
   static final Advice WAIT =
-      new Advice("Wait: the replicas are being rebuilt.", "./ringo status", "operations/monitor");
+      new Advice(
+          "Wait: the replicas are being rebuilt.",
+          "./ringo status",
+          "operations/nodes#speed-up-a-rebuild");
 
   static final Advice UNBLOCK =
       new Advice(
           "Look for a node that is nearly full or has damaged data, and for errors in the nodes' logs.",
           "./ringo ring",
-          "operations/monitor");
+          "operations/monitor#if-a-rebuild-has-stalled");
 
   static final Advice JOBS =
       new Advice(
@@ -58,13 +62,13 @@ public record Advice(String works, String todo, String command, String page) {
       new Advice(
           "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",
           "./ringo status",
-          "operations/nodes#survive-and-replace-a-broken-disk");
+          "operations/nodes#replace-the-disk");
 
   static final Advice SLOW_DISK =
       new Advice(
           "Stop other work on the slow node's disk, or replace it. The store is used again once it keeps up.",
           "iostat -x 5",
-          "operations/nodes#survive-and-replace-a-broken-disk");
+          "operations/nodes#a-slow-disk");
 
   static final Advice SCRUB =
       new Advice(
@@ -76,7 +80,7 @@ public record Advice(String works, String todo, String command, String page) {
       new Advice(
           "Nodes were restored or copied. Stop those of one history, and salvage their directories.",
           "",
-          "operations/recover#damaged-data");
+          "operations/recover#two-histories");
 
   static final Advice RENEW =
       new Advice(
@@ -90,6 +94,11 @@ public record Advice(String works, String todo, String command, String page) {
               + " it.",
           "./ringo ring",
           "operations/recover#damaged-data");
+
+  /** Returns the page's file and anchor, such as {@code docs/operations/space.md#disk-full}. */
+  public String link() {
+    return "docs/" + page.replaceFirst("#|$", ".md$0");
+  }
 
   /** Says what works despite all problems, not only the one that this advice solves. */
   Advice limitedBy(ClusterHealth health) {
@@ -189,7 +198,7 @@ public record Advice(String works, String todo, String command, String page) {
       return new Advice(
           "Raise the node's limit of open files (ulimit -n, or LimitNOFILE in systemd), and restart it.",
           "./ringo ring",
-          "operations/upgrade");
+          "operations/upgrade#restart-a-node");
     }
     return new Advice(
         health.onDisk()
@@ -262,7 +271,7 @@ public record Advice(String works, String todo, String command, String page) {
       return new Advice(
           "Bring back the disks with the other fragments. If you have only copies of their directories, salvage them together with those of the remaining nodes. Otherwise restore the bucket from a backup. After that, add nodes until all fragments have a place.",
           "./ringo salvage NODE_DIRECTORY...",
-          "operations/space#erasure-coding");
+          "operations/space#if-too-few-fragments-are-left");
     }
     return new Advice(
         "If this persists, restore the affected domains and tables from a backup. If a chunk has one replica by design, 'ringo accept-loss' gives up its values, so that the others can be used.",

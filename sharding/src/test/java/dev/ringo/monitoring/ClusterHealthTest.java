@@ -456,7 +456,7 @@ final class ClusterHealthTest {
     advises(
         health(chunks(2, 0, 2, 0), IDLE, IDLE),
         "./ringo start --data DIRECTORY --join HOST:PORT",
-        "operations/nodes");
+        "operations/nodes#add-a-node");
     advises(
         health(on(new Report(Optional.of("full"), 0, 2, 0, 0, 0, 0))),
         "./ringo ring",
@@ -577,10 +577,15 @@ final class ClusterHealthTest {
     for (List<String> awaited : List.of(List.<String>of(), List.of("a node with a broken disk"))) {
       ClusterHealth health = offline(1, awaited);
       says(health, State.SOME_UNAVAILABLE, "1 chunk is offline: too few fragments are reachable.");
-      advises(health, "./ringo salvage NODE_DIRECTORY...", "operations/space#erasure-coding");
+      advises(
+          health,
+          "./ringo salvage NODE_DIRECTORY...",
+          "operations/space#if-too-few-fragments-are-left");
     }
     advises(
-        offline(1, List.of(GONE), GONE), "./ringo forget " + GONE, "operations/recover#most-nodes-are-lost");
+        offline(1, List.of(GONE), GONE),
+        "./ringo forget " + GONE,
+        "operations/recover#most-nodes-are-lost");
   }
 
   @Test

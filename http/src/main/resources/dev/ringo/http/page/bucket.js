@@ -47,7 +47,7 @@ export function Bucket({ bucket, target = '', isFolder, showsSettings, health, o
         ${!showsSettings && may('read', bucket) && html`<a href=${`#settings/${bucket.path}`}>Settings</a>`}
       </div>
       ${isStandby(bucket) && html`
-        <p class="dim">Only the mirror writes to this bucket, until it is <a href="/page/guide.html?operations/second-site" target="_blank">promoted</a>.</p>`}
+        <p class="dim">Only the mirror writes to this bucket, until it is <a href="/page/guide.html?operations/second-site#fail-over" target="_blank">promoted</a>.</p>`}
       ${error && !showsSettings && html`<p class="notice" role="alert">It is unknown whether this bucket keeps versions: ${errorMessage(error)}</p>`}
       ${showsSettings ? html`<${Settings} health=${health} ...${shared} />`
         : target && !isFolder ? html`<${ObjectPage} key=${target} path=${target} ...${shared} />`

@@ -41,7 +41,7 @@ function DeletedContent({ bucket, path, changes, onChange }) {
       <${Confirm} label="Erase deleted content" kind="quiet" isDangerous read=${read} action=${erase}>
         ${(/** @type {{ versions: Remains[], more: boolean }} */ { versions, more }) => html`
           Erase ${counted(versions.length, 'deleted or overwritten version')} from the disks of all nodes? Existing versions stay.
-          ${more && ' There are more, which are listed afterwards.'} Backups need <a href="/page/guide.html?operations/keep#erase-a-key" target="_blank">a further step</a>.`}
+          ${more && ' There are more, which are listed afterwards.'} Backups need <a href="/page/guide.html?operations/keep#erase-from-backups" target="_blank">a further step</a>.`}
       <//>`}`;
 }
 

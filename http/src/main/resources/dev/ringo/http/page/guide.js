@@ -8,7 +8,7 @@ const response = /^[a-z0-9/-]+$/.test(page) ? await fetch(`/page/docs/${page}.md
 if (response.ok) {
   container.innerHTML = marked.parse(await response.text());
   document.title = `${container.querySelector('h1')?.textContent} – Ringo`;
-  for (const heading of container.querySelectorAll('h2, h3')) {
+  for (const heading of container.querySelectorAll('h2, h3, h4')) {
     heading.id = heading.textContent.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
   }
   for (const link of container.querySelectorAll('a[href]')) {

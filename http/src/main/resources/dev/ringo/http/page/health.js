@@ -40,8 +40,8 @@ function nodesOf(health) {
   ];
 }
 
-/** Derives a guide's title from its path. */
-const titleOf = (page) => page.replace('operations/', '').replaceAll('-', ' ');
+/** Derives the title of a guide's section from its anchor, or that of a whole guide from its path. */
+const titleOf = (page) => page.split(/[/#]/).at(-1).replaceAll('-', ' ');
 
 const Advice = ({ advice }) => html`
   <dt>Still works</dt><dd>${advice.works}</dd>
@@ -64,10 +64,10 @@ const Standbys = ({ standby: { domains, slowest, lag_seconds: lag, incomplete, s
     ${domains > 0 && html`<p><b>Standbys:</b> ${count(domains)}. The slowest${slowest && `, ${visible(slowest)},`} ${lag === undefined
       ? 'has never been level with its source' : `has a lag of ${span(lag)}`}.</p>`}
     ${incomplete > 0 && lag !== undefined && html`<p>${counted(incomplete, 'standby has', 'standbys have')} never been level.</p>`}
-    ${warning && stopped === 0 && html`<p class="lost">${warning} <a href="/page/guide.html?operations/second-site" target="_blank">What to do</a></p>`}
+    ${warning && stopped === 0 && html`<p class="lost">${warning} <a href="/page/guide.html?operations/second-site#watch-the-lag" target="_blank">What to do</a></p>`}
     ${stopped > 0 && html`
       <p class="lost"><b>The mirror has stopped</b> for ${counted(stopped, 'bucket or domain', 'buckets or domains')}.${' '}
-        <a href="/page/guide.html?operations/second-site" target="_blank">What to do</a></p>
+        <a href="/page/guide.html?operations/second-site#if-a-bucket-stops" target="_blank">What to do</a></p>
       <ul>${problems.map(({ domain, reason }) => html`<li key=${domain}><b>${visible(domain)}</b>: ${reason}</li>`)}</ul>`}
   </div>`;
 

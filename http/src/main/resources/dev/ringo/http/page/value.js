@@ -69,7 +69,7 @@ function Version({ domain, path, version, isNewest, isRecent, onErased }) {
         ${may('admin', domain) && html`
           <${Confirm} label="Erase version" kind="quiet" isDangerous action=${erase}>
             Erase version ${version.id} from the disks of all nodes? Its content is lost, and cannot be restored.
-            Backups need <a href="/page/guide.html?operations/keep#erase-a-key" target="_blank">a further step</a>.
+            Backups need <a href="/page/guide.html?operations/keep#erase-from-backups" target="_blank">a further step</a>.
           <//>`}
       </p>
       ${showsPreview && html`<${Preview} type=${type} read=${(maxBytes, signal) => api.decodedBytes(domain, path, version, maxBytes, signal)} />`}

@@ -324,13 +324,10 @@ final class StatusTest {
         "jszip.js",
         "docs/guides/s3.md",
         "docs/guides/tables.md",
-        "docs/operations/nodes.md",
-        "docs/operations/recover.md#damaged-data",
-        "docs/operations/space.md#disk-full",
-        "docs/operations/monitor.md#check-the-background-jobs",
         "docs/operations/monitor.md",
-        "docs/operations/recover.md#most-nodes-are-lost",
-        "docs/operations/nodes.md#replace-a-machine-or-a-disk"
+        "docs/operations/nodes.md",
+        "docs/operations/recover.md",
+        "docs/operations/space.md"
       })
   void theNodeHasWhatTheConsoleUses(String name) {
     Reply reply = gateway.get("/page/" + name);

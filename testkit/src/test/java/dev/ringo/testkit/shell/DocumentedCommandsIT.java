@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The commands in the documentation run unchanged, and print what the pages show. Pages share three
  * nodes with disks, without domains at the beginning of a page. A page that prints the state of its
  * nodes gets unused ones, and so does one that starts them in another way. {@link PageExample}
- * describes how a page marks files, and commands that are not run.
+ * describes how a page marks files, commands that are not run, and independent parts. Each part is
+ * treated like a page of its own.
  */
 @Tag("system")
 final class DocumentedCommandsIT {
@@ -65,7 +66,8 @@ final class DocumentedCommandsIT {
    * which changes if its name is used again.
    */
   private static final Pattern OF_NEW_NODES =
-      Pattern.compile("\\./ringo (status|ring)\\b.*|curl .*/mon/data/(archive|files)\\?create'");
+      Pattern.compile(
+          "\\./ringo (status|ring|scrub)\\b.*|curl .*/mon/data/(archive|files)\\?create'");
 
   /** Matches commands whose output depends on earlier backups. */
   private static final Pattern OF_BACKUPS = Pattern.compile("\\./ringo erase .*");
@@ -97,6 +99,19 @@ final class DocumentedCommandsIT {
    */
   private record Cluster(
       ProcessHandle process, Map<Integer, Integer> firstPorts, List<String> printed) {}
+
+  /** An independent part of a page, which is named after the page and its first heading. */
+  record Part(String page, String text) {
+
+    List<PageExample> examples() {
+      return PageExample.of(text).stream().filter(PageExample::isRun).toList();
+    }
+
+    @Override
+    public String toString() {
+      return page + " " + text.strip().lines().findFirst().orElse("");
+    }
+  }
 
   /** The shared nodes, while no page uses them. */
   private static Optional<Cluster> shared = Optional.empty();
@@ -139,15 +154,16 @@ final class DocumentedCommandsIT {
     Awaitility.await().atMost(LIMIT).until(() -> all.stream().noneMatch(ProcessHandle::isAlive));
   }
 
-  static List<String> pages() throws IOException {
+  static List<Part> pages() throws IOException {
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), files.sorted())
           .filter(file -> file.toString().endsWith(".md"))
           .filter(file -> !file.startsWith(ROOT.resolve("docs/site")))
-          .filter(file -> !examplesOf(file).isEmpty())
-          .sorted(Comparator.comparing(DocumentedCommandsIT::runOrder))
           .map(file -> ROOT.relativize(file).toString())
-          .filter(page -> PAGES.matcher(page).find())
+          .flatMap(page -> partsOf(page).stream())
+          .filter(part -> !part.examples().isEmpty())
+          .filter(part -> PAGES.matcher(part.toString()).find())
+          .sorted(Comparator.comparing(DocumentedCommandsIT::runOrder))
           .toList();
     }
   }
@@ -156,8 +172,8 @@ final class DocumentedCommandsIT {
    * Returns the position of a page in an order that starts the fewest nodes. Pages that leave the
    * shared nodes unchanged come first.
    */
-  private static int runOrder(Path page) {
-    List<PageExample> examples = examplesOf(page);
+  private static int runOrder(Part part) {
+    List<PageExample> examples = part.examples();
     boolean takesNew = hasCommand(examples, OF_NEW_NODES);
     if (hasCommand(examples, LASTING_CHANGE)) {
       return takesNew ? 5 : 4;
@@ -171,8 +187,10 @@ final class DocumentedCommandsIT {
     return examples.stream().map(PageExample::command).allMatch(MONITORING.asMatchPredicate());
   }
 
-  private static List<PageExample> examplesOf(Path page) {
-    return PageExample.of(textOf(page)).stream().filter(PageExample::isRun).toList();
+  private static List<Part> partsOf(String page) {
+    return PageExample.partsOf(textOf(ROOT.resolve(page))).stream()
+        .map(text -> new Part(page, text))
+        .toList();
   }
 
   private static boolean hasCommand(List<PageExample> examples, Pattern command) {
@@ -191,14 +209,15 @@ final class DocumentedCommandsIT {
   @Test
   @DisabledIfSystemProperty(named = "ringo.test.pages", matches = ".*")
   void theCommandsOfTheReadmePrintTheDocumentedOutput() throws Exception {
-    documentedCommandsPrintTheDocumentedOutput("README.md");
+    documentedCommandsPrintTheDocumentedOutput(
+        new Part("README.md", textOf(ROOT.resolve("README.md"))));
   }
 
   @ParameterizedTest
   @MethodSource("pages")
   @Tag("nightly")
-  void documentedCommandsPrintTheDocumentedOutput(String page) throws Exception {
-    List<PageExample> examples = examplesOf(ROOT.resolve(page));
+  void documentedCommandsPrintTheDocumentedOutput(Part part) throws Exception {
+    List<PageExample> examples = part.examples();
     Optional<Cluster> cluster = Optional.empty();
     boolean isLasting = hasCommand(examples, LASTING_CHANGE);
     if (isSharedUsed && hasCommand(examples, OF_NEW_NODES)) {
@@ -208,8 +227,7 @@ final class DocumentedCommandsIT {
       cluster = Optional.of(takeShared());
       firstPorts = cluster.get().firstPorts();
     }
-    for (Map.Entry<String, String> file :
-        PageExample.filesOf(textOf(ROOT.resolve(page))).entrySet()) {
+    for (Map.Entry<String, String> file : PageExample.filesOf(part.text()).entrySet()) {
       Path path = directory.resolve(file.getKey());
       Files.createDirectories(path.getParent());
       Files.writeString(path, inThisRun(file.getValue()));
@@ -227,7 +245,7 @@ final class DocumentedCommandsIT {
         printed = print(command);
       }
       assertThat(OutputMatcher.stable(printed, example.output()))
-          .as("%s in %s", command, page)
+          .as("%s in %s", command, part)
           .isEqualTo(OutputMatcher.stable(example.output()));
       likeness.learn(example.output(), printed);
     }

@@ -33,6 +33,14 @@ record PageExample(String command, List<String> output, boolean isRun) {
               + "| {4,}([A-Z_]+=\\S+ )*(ringo(?= )|mvn|scripts/\\S+|python3|source <.*|git|cd)( .*)?"
               + "|```(sh|bash|shell|console)");
 
+  /**
+   * Splits a page at each {@code <!-- new example -->}. The commands after it depend neither on the
+   * nodes nor on the files of those before.
+   */
+  static List<String> partsOf(String page) {
+    return List.of(page.split("(?m)^<!-- new example -->$"));
+  }
+
   /** Returns the commands of a page in order. Fails if a command has no prompt. */
   static List<PageExample> of(String page) {
     List<PageExample> examples = new ArrayList<>();

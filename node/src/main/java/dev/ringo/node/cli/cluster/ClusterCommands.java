@@ -114,7 +114,7 @@ public final class ClusterCommands {
     System.out.println(
         "    "
             + (advice.command().isEmpty()
-                ? "see docs/" + advice.page() + ".md"
+                ? "see " + advice.link()
                 : advised.forSameCluster(advice.command())));
   }
 
