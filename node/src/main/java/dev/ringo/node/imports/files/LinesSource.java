@@ -137,16 +137,14 @@ public final class LinesSource extends TextSource {
   }
 
   /**
-   * Whether something besides its letters shows that {@code value} is base64, as "Anna" could be.
+   * Whether an option or another field shows that {@code value} is base64. Its characters cannot,
+   * because "Anna" and "abc=" are both text and base64.
    */
   private boolean isBase64(Map<String, Field> fields) {
     String value = fields.get("value").text();
-    // A table's entry without a size is from 'table cat' of 0.3.0, which printed text.
-    boolean isPadded = value.endsWith("=") && !fields.containsKey("version");
     return columns.isBase64()
         || value.isEmpty()
         || fields.containsKey("path")
-        || isPadded
         || hasSize(fields, value.replace("=", "").length() * 3L / 4);
   }
 

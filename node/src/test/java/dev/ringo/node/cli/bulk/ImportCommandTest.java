@@ -363,7 +363,7 @@ final class ImportCommandTest {
         "{\"key\":null,\"text\":\"1\"} ; 'key' must be a string",
         "{\"key\":\"x\",\"text\":\"1\",\"value\":\"Mg==\"} ; 'value' and 'text' cannot be combined",
         "{\"key\":\"x\",\"key\":\"y\",\"text\":\"1\"} ; it contains 'key' twice",
-        "{\"key\":\"x\",\"value\":\"%%=\"} ; 'value' must be base64: use 'text' for plain text",
+        "{\"path\":\"x\",\"value\":\"%%=\"} ; 'value' must be base64: use 'text' for plain text",
         "{\"path\":\"%x\",\"text\":\"1\"} ; in 'path', '%' must be followed by two hex digits",
         "{\"path\":\"\\ud800\",\"text\":\"1\"} ; an unpaired surrogate cannot be encoded",
         "{\"entry\":\"A\",\"time\":1,\"key\":\"x\",\"value\":\"test\"} ; 'value' may be base64 or text",

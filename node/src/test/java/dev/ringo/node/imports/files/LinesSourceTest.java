@@ -99,7 +99,7 @@ final class LinesSourceTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {'key':'a','value':'QQ=='}            |     |       | false | a=A
+          {'key':'a','value':'QQ=='}            |     |       | true  | a=A
           {'key':'a','size':3,'value':'QWRh'}   |     |       | false | a=Ada
           {'key':'a','value':'QWRh'}            |     |       | true  | a=Ada
           {'key':'a','value':'Anna'}            |     | value | false | a=Anna
@@ -123,6 +123,7 @@ final class LinesSourceTest {
       textBlock =
           """
           {'key':'a','value':'Anna'}                | --base64 to decode it, or --value-column value
+          {'key':'a','value':'abc='}                | may be base64 or text
           {'key':'a','size':4,'value':'Anna'}       | may be base64 or text
           {'version':3,'key':'a','value':'QQ=='}    | may be base64 or text
           {'key':'a','text':'x','author':'b','id':7}| 'author', 'id' would be lost
