@@ -34,7 +34,7 @@ public final class CsvSource extends TextSource {
 
   private static final Pattern SPACING = Pattern.compile("[\\h\\v_-]");
 
-  /** A number, a date, a time or an e-mail address, which is hardly the name of a key column. */
+  /** A number, a date, a time or an e-mail address, which is hardly the name of a column. */
   private static final Pattern DATA = Pattern.compile("-?\\d[\\d.:/ TZ+-]*+|[^@\\s]++@\\S++");
 
   private static final String HEADER_RULE =
@@ -127,10 +127,12 @@ public final class CsvSource extends TextSource {
       throw invalid(
           "the key may be the first column, '%s', or '%s': choose with --key-column"
               .formatted(columns.get(0), columns.get(named)));
-    } else if (DATA.matcher(columns.get(named)).matches()) {
+    }
+    Optional<String> data = columns.stream().filter(DATA.asMatchPredicate()).findFirst();
+    if (data.isPresent() && !foldedColumns.contains(CsvColumns.KEY)) {
       throw invalid(
-          "'%1$s' looks like data, which would be lost: add a first row with the names of the columns, or confirm this name with --key-column '%1$s'"
-              .formatted(columns.get(named)));
+          "'%s' looks like data, which would be lost: add a first row with the names of the columns, or confirm these names with --key-column '%s'"
+              .formatted(data.get(), columns.get(named)));
     }
     return named;
   }

@@ -114,6 +114,9 @@ public record FileImport(
     try (DuplicateCheck duplicates = new DuplicateCheck(destination, policy);
         RepeatedKeys repeated = new RepeatedKeys(domain);
         ImportSource from = opener.open(path)) {
+      if (saved.isEmpty()) {
+        from.guessedKey().map(FileImport::guessNotice).ifPresent(notices);
+      }
       if (state.isMissing()) {
         duplicates.onMissingState(path, opener);
       } else if (isEdited && isRereadable(path)) {
@@ -135,6 +138,12 @@ public record FileImport(
       repeated.summary().ifPresent(notices);
       return result;
     }
+  }
+
+  /** A first row of data can look like names, so only the user can tell that it is missing. */
+  private static String guessNotice(String key) {
+    return "has no column 'key': its first row is taken for the names of the columns, and is not stored. --key-column '%s' confirms that"
+        .formatted(key);
   }
 
   /** A pipe can be read only once. */

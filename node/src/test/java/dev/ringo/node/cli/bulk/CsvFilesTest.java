@@ -113,6 +113,8 @@ final class CsvFilesTest {
       value = {
         "id,name,name_3,Alice,Smith | line 1: two columns are called 'name': rename one of them",
         "1,Ada_2,Bob                | line 1: '1' looks like data",
+        "Ada,36_Bob,41              | line 1: '36' looks like data",
+        "Ada,a@example.org_Bob,b    | or confirm these names with --key-column 'Ada'",
         "2026-12-01,5_2026-12-02,6  | line 1: '2026-12-01' looks like data",
         "a@example.org_b@example.org | line 1: 'a@example.org' looks like data",
         "id,,name_3,x,Alice         | line 1: column 2 has no name",
@@ -139,6 +141,20 @@ final class CsvFilesTest {
     assertThat(run.err()).contains(explanation);
   }
 
+  @Test
+  void aFirstRowThatMayBeDataIsNotTakenForNamesInSilence() throws IOException {
+    CommandRun run = run("Ada,London\nBob,Paris\n");
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("its first row is taken for the names", "--key-column 'Ada'");
+  }
+
+  @Test
+  void aNamedKeyColumnConfirmsTheFirstRow() throws IOException {
+    assertThat(run("land,2026\nfi,5\n", "--key-column", "land").err()).isEmpty();
+    assertThat(run("b.csv", "key,2026\nse,9\n".getBytes(StandardCharsets.UTF_8)).err()).isEmpty();
+    assertThat(domain.stored()).hasSize(2);
+  }
+
   /** Only that row is stored again, not the entire file. */
   @Test
   void aRowMayBeIncompleteWhenAFileThatGrowsIsRead() throws IOException {
@@ -162,10 +178,10 @@ final class CsvFilesTest {
             "k;v\n1;a,b", "k|v\n1|a,b", "k\tv\n1\ta,b", "sep=;\r\nk;v\n1;a,b", "k,v\n1,\"a,b\"");
     for (int i = 0; i < files.size(); i++) {
       byte[] content = files.get(i).getBytes(StandardCharsets.UTF_8);
-      assertThat(run(i + ".csv", content, "--value-column", "v").err()).isEmpty();
+      assertThat(run(i + ".csv", content, "--key-column=k", "--value-column=v").err()).isEmpty();
     }
     assertThat(domain.stored()).containsExactly("1=a,b", "1=a,b", "1=a,b", "1=a,b", "1=a,b");
-    assertThat(run("x.tsv", "a,b\tc\n1\t2".getBytes(StandardCharsets.UTF_8)).err()).isEmpty();
+    assertThat(run("x.tsv", "a,b\tc\n1\t2".getBytes(StandardCharsets.UTF_8)).code()).isZero();
     assertThat(domain.stored()).endsWith("1={\"a,b\":\"1\",\"c\":\"2\"}");
   }
 

@@ -372,7 +372,8 @@ final class FormatsPropertyTest {
       content.append(random.nextBoolean() ? "\n" : "\r\n");
     }
     Files.writeString(directory.resolve(file), content, Charset.forName(charset));
-    assertThat(run("import", file).err()).isEmpty();
+    CommandRun run = isCsv ? run("import", file, "--key-column=id") : run("import", file);
+    assertThat(run.err()).isEmpty();
     assertThat(copied).containsExactlyInAnyOrderEntriesOf(original);
   }
 
