@@ -44,6 +44,18 @@ export function exchange(url, request) {
 }
 
 /**
+ * Whether more than the end of the connection delimits a body. A browser may use HTTP/2, which needs neither a length
+ * nor chunks for that, and has no `Connection` header.
+ *
+ * @param {Response} response
+ * @returns {boolean}
+ */
+export function isFramed({ headers }) {
+  const mayBeHttp2 = !node && headers.get('connection') === null;
+  return mayBeHttp2 || headers.get('content-length') !== null || headers.get('transfer-encoding') !== null;
+}
+
+/**
  * Turns a large body into parts, which show progress. Browsers cannot send a stream over HTTP/1.1.
  *
  * @param {Request} request

@@ -1,6 +1,6 @@
 import { concat } from './bytes.js';
 import { RingoError, errorOf } from './errors.js';
-import { exchange } from './exchange.js';
+import { exchange, isFramed } from './exchange.js';
 
 const PORT = 15000;
 const DISCOVERY_INTERVAL_MS = 60_000;
@@ -130,12 +130,23 @@ export class Gateways {
 class Reply {
   #abort;
   #read;
+  #isFramed;
 
   constructor(response, abort, read) {
     this.status = response.status;
     this.headers = response.headers;
     this.#abort = abort;
     this.#read = read;
+    this.#isFramed = isFramed(response);
+  }
+
+  /** Returns this reply, unless a truncated body would look whole. A value has no end marker, unlike a list. */
+  framed() {
+    if (!this.#isFramed) {
+      this.close();
+      throw new RingoError('cut-off', 'The response has no length and may be truncated. A proxy must keep Content-Length.');
+    }
+    return this;
   }
 
   /**

@@ -134,7 +134,8 @@ export class Ringo {
   async #getBytes(domain, key, version, given = {}) {
     const { since, until, anyReplica, partial, timeout } = only(given, 'since until anyReplica partial timeout');
     const query = { ...rawValueQuery(version), ...times(since, until), read: anyReplica ? 'any' : undefined, partial };
-    return this.call('GET', pathOfKey(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
+    const read = (reply) => reply.framed().bytes();
+    return this.call('GET', pathOfKey(domain, key), query, { timeout }, read).catch(undefinedIfMissing);
   }
 
   async getLatest(domain, key, options = {}) {
@@ -177,7 +178,7 @@ export class Ringo {
         pathOfKey(domain, key),
         { ...rawValueQuery(version), partial },
         { timeout, headers },
-        (opened) => opened,
+        (opened) => opened.framed(),
       );
       if (offset && reply.status !== 206) {
         reply.close();

@@ -48,7 +48,7 @@ export class Table {
     const { anyReplica, timeout } = only(given, 'anyReplica timeout');
     const query = { read: anyReplica ? 'any' : undefined };
     const read = async (reply) => ({
-      value: await reply.bytes(),
+      value: await reply.framed().bytes(),
       version: Number(reply.headers.get('etag').slice(1, -1)),
       ...deadlineOf(reply.headers.get('ringo-deadline')),
     });

@@ -89,3 +89,16 @@ test('the timeout applies while a request waits for a connection of the agent', 
   ringo.put('d', 'k', Readable.from(['v'])).catch(() => {});
   await assert.rejects(ringo.getOne('d', 'k', { timeout: 0.2 }), { code: 'timeout' });
 });
+
+test('a value that only the end of the connection delimits is not taken for the whole', async (context) => {
+  const ringo = await clientOf(context, (request) =>
+    request.socket.end('HTTP/1.1 200 OK\r\nETag: "1"\r\nConnection: close\r\n\r\nthe first ha'),
+  );
+  const options = { timeout: 0.5 };
+  const reads = [
+    ringo.getOne('d', 'k', options),
+    ringo.getStream('d', 'k', options).next(),
+    ringo.table('t').get('k', options),
+  ];
+  await Promise.all(reads.map((read) => assert.rejects(read, /has no length/)));
+});
