@@ -604,7 +604,7 @@ final class TableRoutesTest {
     for (int i = 0; i < 40; i++) {
       long version = version(put("/mon/table/list/k%2F" + i, "v"));
       expected.add(
-          "{\"key\":\"k/%d\",\"path\":\"k%%2F%d\",\"version\":%d,\"size\":1,\"value\":\"dg==\"}"
+          "{\"key\":\"k/%d\",\"path\":\"k%%2F%d\",\"version\":%d,\"size\":1,\"value\":\"dg==\",\"listed\":true}"
               .formatted(i, i, version));
     }
     Reply all = get("/mon/table/list");

@@ -129,6 +129,14 @@ final class TableReplies {
     return Replies.keyOf(item.key()).and(value(item.version(), item.deadline(), item.value()));
   }
 
+  /**
+   * Returns the fields of an entry in a table's listing. {@code listed} tells an import that an end
+   * line must follow, because a listing that is cut off would otherwise equal an export.
+   */
+  static Fields listed(TableItem<byte[], byte[]> item) {
+    return entry(item).and(json -> json.writeBooleanField("listed", true));
+  }
+
   /** Returns the fields of an entry with a digest in place of its value. */
   static Fields version(TableItem<byte[], byte[]> item) {
     String sha256 = HexFormat.of().formatHex(Digests.sha256().digest(item.value()));

@@ -146,7 +146,7 @@ public final class TableRequests {
     return () ->
         lists.reply(
             (only.isPresent() ? table.get().entries(only.getAsInt()) : table.get().entries())
-                .map(item -> omitsValues ? TableReplies.version(item) : TableReplies.entry(item))
+                .map(item -> omitsValues ? TableReplies.version(item) : TableReplies.listed(item))
                 .map(Replies::line),
             "entries");
   }

@@ -174,7 +174,7 @@ public final class LinesSource extends TextSource {
                 name ->
                     switch (name) {
                       case "id", "time", "arrival", "next" -> !isEntry(fields);
-                      case "version", "deadline" -> !isRow(fields);
+                      case "version", "deadline", "listed" -> !isRow(fields);
                       case "size" ->
                           !fields.containsKey("path") && !hasSize(fields, item.value().length);
                       default -> true;

@@ -6,7 +6,8 @@ import java.util.Set;
 
 /**
  * Checks that the gateway's listings in a file are whole. A listing ends with a line that counts
- * its entries. Those of a domain have {@code next}, so they show that such a line must follow.
+ * its entries. Those of a domain have {@code next}, and those of a table {@code listed}, so they
+ * show that such a line must follow.
  */
 final class ListingEnds {
 
@@ -22,7 +23,8 @@ final class ListingEnds {
     boolean hasKey = line.containsKey("key") || line.containsKey("path");
     if (hasKey || !line.containsKey("end")) {
       boolean isPosition = line.keySet().equals(Set.of("next"));
-      awaitsEnd |= isPosition || (line.containsKey("next") && line.containsKey("path"));
+      boolean isListed = line.containsKey("next") || line.containsKey("listed");
+      awaitsEnd |= isPosition || (isListed && line.containsKey("path"));
       entries += isPosition ? 0 : 1;
       return isPosition;
     }

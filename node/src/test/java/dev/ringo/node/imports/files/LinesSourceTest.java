@@ -152,6 +152,16 @@ final class LinesSourceTest {
     assertThatThrownBy(() -> read(listing, NO_OPTIONS)).hasMessageContaining("is cut off");
   }
 
+  @Test
+  void aListingOfATableNeedsItsEndAndAnExportHasNone() throws IOException {
+    String exported = "{'key':'a','path':'a','version':2,'size':3,'value':'QWRh'}\n";
+    String listing = exported.replace("}", ",'listed':true}");
+    assertThatThrownBy(() -> read(listing, NO_OPTIONS)).hasMessageContaining("is cut off");
+    assertThat(read(listing + "{'end':true,'entries':1}\n" + exported, NO_OPTIONS))
+        .extracting(LinesSourceTest::textOf)
+        .containsExactly("a=Ada", "a=Ada");
+  }
+
   /** Objects of many lengths cross the parser's buffers at many places. */
   @Test
   void theObjectsOfAnArrayKeepTheirTextAndTheirLines() throws IOException {
