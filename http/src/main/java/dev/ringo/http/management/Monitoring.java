@@ -110,7 +110,7 @@ public final class Monitoring {
       case LEAVE ->
           call.isGet()
               ? () -> leaving(call.caller(), StatusCodes.OK, client.leaveStatus().leaving())
-              : requireCommandHeader(call, "leave", () -> leave(call.caller()));
+              : requireCommandHeader(call, "leave", leave(call));
       case CLOCK ->
           call.isGet()
               ? Operation.reply(new RemovalReplies(client).clock())
@@ -197,9 +197,21 @@ public final class Monitoring {
     }
   }
 
-  private CompletionStage<HttpResponse> leave(Caller caller) {
-    client.leave();
-    return leaving(caller, StatusCodes.ACCEPTED, true);
+  /**
+   * Makes this node leave, unless a proxy forwarded the request and so may have chosen the node.
+   */
+  private Operation leave(Call call) {
+    if (Stream.of("Forwarded", "X-Forwarded-For", "Via")
+        .anyMatch(name -> call.header(name).isPresent())) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "This request came through a proxy, which may have chosen any node. Send it to the"
+                  + " node's own address, or name the node in DELETE /cluster/members/ADDRESS."));
+    }
+    return () -> {
+      client.leave();
+      return leaving(call.caller(), StatusCodes.ACCEPTED, true);
+    };
   }
 
   /** Returns the progress, with names of domains only if the caller may read all domains. */

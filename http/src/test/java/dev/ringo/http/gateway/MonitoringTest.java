@@ -220,11 +220,16 @@ final class MonitoringTest {
   }
 
   @Test
-  void aNodeLeavesOnlyIfTheHeaderSaysSo() {
+  void aNodeLeavesOnlyIfTheHeaderSaysSoAndNoProxyHasChosenIt() {
     assertThat(gateway.get("/mon/ring/leave").text()).contains("\"leaving\":false");
     Reply refused = gateway.post("/mon/ring/leave", "");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("Ringo-Command: leave");
+    for (String proxy : List.of("X-Forwarded-For: 127.0.0.1", "Forwarded: for=_a", "Via: 1.1 a")) {
+      Reply proxied = gateway.post("/mon/ring/leave", "", "Ringo-Command: leave", proxy);
+      assertThat(proxied.status()).isEqualTo(400);
+      assertThat(proxied.text()).contains("the node's own address");
+    }
     assertThat(gateway.get("/mon/ring/leave").text()).contains("\"leaving\":false");
 
     Reply told = gateway.post("/mon/ring/leave", "", "Ringo-Command: leave");
