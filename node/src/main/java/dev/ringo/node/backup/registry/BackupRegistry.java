@@ -111,6 +111,13 @@ public final class BackupRegistry {
     }
   }
 
+  /** Whether the cluster has recorded backups at a target that has none, not even a part of one. */
+  public boolean lacksRecordedBackups(Archive archive, Location location) throws IOException {
+    return recordOf(archive, location).backups().stream().anyMatch(some -> some.number() > 0)
+        && archive.backups().isEmpty()
+        && archive.checkpoints().isEmpty();
+  }
+
   /** Returns the id under which this cluster writes to a target or its copies, if it has one. */
   public Optional<String> clusterAt(String targetId) {
     return targets.values().stream()

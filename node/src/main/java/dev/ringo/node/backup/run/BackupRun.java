@@ -125,6 +125,12 @@ public final class BackupRun {
     // Read after listing, as a restore is recorded before it creates its domain.
     Optional<BackupRegistry> registry = withRegistry(() -> BackupRegistry.read(builtIn));
     requireNotVanished(registry);
+    if (registry.isPresent() && registry.get().lacksRecordedBackups(archive, location)) {
+      notices.accept(
+          location.name()
+              + " has none of the backups that the cluster has recorded there: they were deleted,"
+              + " or never finished. This backup is a full one");
+    }
     registry.ifPresent(this::noteUnfinishedRestores);
     String targetId = archive.id();
     String cluster = clusterId(registry, listing);

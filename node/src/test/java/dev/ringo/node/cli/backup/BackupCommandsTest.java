@@ -422,6 +422,18 @@ final class BackupCommandsTest {
   }
 
   @Test
+  void aTargetThatHasLostItsBackupsGetsAFullOneAndAWarning(@TempDir Path elsewhere)
+      throws IOException {
+    backUpTwo();
+    Files.move(directory.resolve("backups"), elsewhere.resolve("backups"));
+    Files.move(directory.resolve("objects"), elsewhere.resolve("objects"));
+    CommandRun run = tryBackup();
+    assertThat(run.code()).isEqualTo(ExitCode.OK);
+    assertThat(run.out()).contains("\"read\":2,");
+    assertThat(run.err()).contains("has none of the backups that the cluster has recorded");
+  }
+
+  @Test
   void aFullTargetLosesTheBackupsThatAreOverdue() throws IOException {
     backUpTwo();
     entries("0:1", "0:5", "a", "b", "c");
