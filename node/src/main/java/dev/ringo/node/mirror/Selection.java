@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
 
 /** Decides which domains a mirror copies or compares. Not thread-safe. */
 public final class Selection {
+  private static final String EXCHANGED =
+      "the cluster at --url has no bucket or domain to mirror that its token may read: --url must name the source, and --to the standby";
+
   private final List<String> names;
   private final PrintStream warnings;
   private final Set<String> skipped = new HashSet<>();
@@ -79,12 +82,22 @@ public final class Selection {
 
   /** Fails if there is nothing to mirror, and the sites look as if they were exchanged. */
   void requireDirection(List<Listed> atSource, List<Listed> atStandby) {
-    if (among(atSource).isEmpty()
-        && (atSource.stream().anyMatch(Listed::standby)
-            || atStandby.stream().anyMatch(it -> !it.standby() && !it.table()))) {
-      throw CommandFailure.usage(
-          "the cluster at --url has no bucket or domain to mirror that its token may read: --url must name the source, and --to the standby");
+    if (looksExchanged(atSource, atStandby)) {
+      throw CommandFailure.usage(EXCHANGED);
     }
+  }
+
+  /** Only warns of the same, for a mirror that keeps running: its source may get domains later. */
+  public void warnOfDirection(List<Listed> atSource, List<Listed> atStandby) {
+    if (looksExchanged(atSource, atStandby)) {
+      warnings.println("ringo mirror: " + EXCHANGED);
+    }
+  }
+
+  private boolean looksExchanged(List<Listed> atSource, List<Listed> atStandby) {
+    return among(atSource).isEmpty()
+        && (atSource.stream().anyMatch(Listed::standby)
+            || atStandby.stream().anyMatch(it -> !it.standby() && !it.table()));
   }
 
   /** Returns the selected standbys that the source does not have. */

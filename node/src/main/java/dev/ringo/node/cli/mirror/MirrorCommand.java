@@ -96,6 +96,7 @@ public final class MirrorCommand implements Callable<Integer> {
     } else if (isOnce) {
       Mirror.catchUp(source, standby, selection, System.out);
     } else {
+      selection.warnOfDirection(atSource, atStandby);
       Mirror.follow(source, standby, selection, System.out, System.err);
     }
     return ExitCode.OK;
