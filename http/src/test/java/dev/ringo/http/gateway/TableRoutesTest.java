@@ -597,6 +597,21 @@ final class TableRoutesTest {
   }
 
   @Test
+  void aBatchWithoutItemsNeedsItsTableOrDomain() {
+    String type = "Content-Type: application/x-ndjson";
+    post("/mon/table/idle?create");
+    assertThat(batch("idle", "").text()).isEqualTo("{\"end\":true,\"items\":0,\"stored\":0}\n");
+    isError(batch("misspelt", ""), 404, "no-such-table");
+    for (String query : List.of("?batch", "?batch&summary")) {
+      Reply missing = node.send("POST", "/mon/data/misspelt" + query, "", type);
+      assertThat(missing.status()).isEqualTo(404);
+      assertThat(missing.text()).contains("no-such-domain");
+      assertThat(node.send("POST", "/mon/data/idle" + query, "", type).text())
+          .contains("is-a-table");
+    }
+  }
+
+  @Test
   void allEntriesComeWithAnEnd() {
     post("/mon/table/list?create");
     assertThat(get("/mon/table/list").text()).isEqualTo("{\"end\":true,\"entries\":0}\n");

@@ -137,6 +137,11 @@ final class BatchStream {
     return List.of(all);
   }
 
+  /** Whether the batch has ended without an item. The first line must have been emitted. */
+  boolean isEmpty() {
+    return lines == 0;
+  }
+
   /** Gives the reply with the lines its status. The first line must have been emitted. */
   HttpResponse withStatus(HttpResponse reply) {
     return cause.map(reason -> reason.asStatusOf(reply)).orElse(reply);

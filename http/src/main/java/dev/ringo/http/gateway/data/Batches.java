@@ -12,6 +12,7 @@ import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
@@ -21,6 +22,10 @@ import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.image.FormatVersion;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.PutSequence;
@@ -33,6 +38,7 @@ import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -42,6 +48,14 @@ record Batches(GatewayContext context, Uploads uploads) {
   private static final int MAX_VALUE = 1024 * 1024;
   private static final List<String> LINE_TYPES =
       List.of("application/json", "application/x-ndjson", Call.ORDERED_LINES);
+
+  /** A read of this key, as of any other, tells whether its domain or table exists. */
+  private static final byte[] ANY_KEY = {0};
+
+  /** Looks for the destination of a batch without items, and returns an error if it is missing. */
+  private interface Lookup {
+    CompletionStage<Optional<HttpResponse>> refusal();
+  }
 
   /**
    * Puts the items of a body. An item without an idempotency key gets the request's key plus its
@@ -69,7 +83,12 @@ record Batches(GatewayContext context, Uploads uploads) {
         };
     long maxValue = context.client().limits().max();
     return put(
-        call, maxValue, summaryOnly, isOrdered, isOrdered && !isSequence ? new KeyOrder(put) : put);
+        call,
+        maxValue,
+        summaryOnly,
+        isOrdered,
+        isOrdered && !isSequence ? new KeyOrder(put) : put,
+        lookup(domain));
   }
 
   /**
@@ -94,7 +113,33 @@ record Batches(GatewayContext context, Uploads uploads) {
                 ? set(table, item, requiresAbsence).thenApply(ItemResult::ofTable)
                 : CompletableFuture.completedFuture(
                     ItemResult.error(ErrorCode.BAD_ITEM, "A table keeps no metadata or times."));
-    return put(call, context.client().limits().inline(), summaryOnly, true, new KeyOrder(set));
+    return put(
+        call,
+        context.client().limits().inline(),
+        summaryOnly,
+        true,
+        new KeyOrder(set),
+        lookup(table));
+  }
+
+  private Lookup lookup(DomainName domain) {
+    return () ->
+        context
+            .client()
+            .getFirst(domain, ANY_KEY, GetOptions.within(context.timeouts().get()))
+            .thenApply(result -> absenceIn(result).map(Failures::coded));
+  }
+
+  private static Lookup lookup(Table<byte[], byte[]> table) {
+    return () -> table.fetch(ANY_KEY).thenApply(result -> absenceIn(result).map(Failures::ofTable));
+  }
+
+  /** Returns the failure of a read if it shows that no item could have been stored there. */
+  private static Optional<Failure> absenceIn(Object result) {
+    return result instanceof FailedResult failed
+            && Set.of(Reason.NO_SUCH_DOMAIN, Reason.OTHER_KIND).contains(failed.failure().reason())
+        ? Optional.of(failed.failure())
+        : Optional.empty();
   }
 
   /** Sets a key. An item's own time to live overrides that of the batch. */
@@ -108,7 +153,12 @@ record Batches(GatewayContext context, Uploads uploads) {
   }
 
   private CompletionStage<HttpResponse> put(
-      Call call, long limit, boolean summaryOnly, boolean stopOnFailure, BatchStream.Put put) {
+      Call call,
+      long limit,
+      boolean summaryOnly,
+      boolean stopOnFailure,
+      BatchStream.Put put,
+      Lookup lookup) {
     String type = call.mediaType();
     int maxValue = (int) Math.min(MAX_VALUE, limit);
     BatchBody items;
@@ -123,7 +173,7 @@ record Batches(GatewayContext context, Uploads uploads) {
               "A batch must have Content-Type application/octet-stream, or one for JSON lines (%s), not %s."
                   .formatted(String.join(", ", LINE_TYPES), type)));
     }
-    return put(call.request(), items, summaryOnly, stopOnFailure, put);
+    return put(call.request(), items, summaryOnly, stopOnFailure, put, lookup);
   }
 
   /** Restores entries that were read from a domain, with their ids and in their order. */
@@ -141,7 +191,8 @@ record Batches(GatewayContext context, Uploads uploads) {
         (item, number) -> {
           PutOptions itemOptions = item.restoredId().map(inOrder::withId).orElse(inOrder);
           return put(domain, item, itemOptions);
-        });
+        },
+        lookup(domain));
   }
 
   private CompletionStage<HttpResponse> put(
@@ -149,7 +200,8 @@ record Batches(GatewayContext context, Uploads uploads) {
       BatchBody items,
       boolean summaryOnly,
       boolean stopOnFailure,
-      BatchStream.Put put) {
+      BatchStream.Put put,
+      Lookup lookup) {
     if (!context.budgets().uploads().makeRoom(MAX_VALUE)) {
       return refuse(request, Refusal.TOO_MANY_PUTS.reply());
     }
@@ -162,7 +214,9 @@ record Batches(GatewayContext context, Uploads uploads) {
             (parts, failure) ->
                 failure != null
                     ? CompletableFuture.completedFuture(body.failure().reply())
-                    : summaryOnly ? summary(stream, parts) : lines(stream, parts))
+                    : summaryOnly
+                        ? summary(stream, stream.process(parts), lookup)
+                        : lines(stream, parts, lookup))
         .thenCompose(reply -> reply);
   }
 
@@ -182,17 +236,28 @@ record Batches(GatewayContext context, Uploads uploads) {
   }
 
   /** Returns a reply with a line for each item, as soon as its status is known. */
-  private CompletionStage<HttpResponse> lines(BatchStream stream, Source<ByteString, ?> parts) {
+  private CompletionStage<HttpResponse> lines(
+      BatchStream stream, Source<ByteString, ?> parts, Lookup lookup) {
     return StreamedReply.start(stream.process(parts), context.materializer())
-        .thenApply(lines -> stream.withStatus(StreamedReply.chunked(Replies.JSON_LINES, lines)));
+        .thenCompose(
+            lines ->
+                stream.isEmpty()
+                    ? summary(stream, lines, lookup)
+                    : CompletableFuture.completedFuture(
+                        stream.withStatus(StreamedReply.chunked(Replies.JSON_LINES, lines))));
   }
 
-  /** Puts all items, and returns one reply for the whole batch. */
-  private CompletionStage<HttpResponse> summary(BatchStream stream, Source<ByteString, ?> parts) {
-    return stream
-        .process(parts)
+  /** Awaits the lines of all items, and returns one reply for the whole batch. */
+  private CompletionStage<HttpResponse> summary(
+      BatchStream stream, Source<ByteString, ?> lines, Lookup lookup) {
+    return lines
         .runWith(Sink.ignore(), context.materializer())
-        .thenApply(done -> stream.summary());
+        .thenCompose(
+            done ->
+                stream.isEmpty()
+                    ? lookup.refusal()
+                    : CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(refusal -> refusal.orElseGet(stream::summary));
   }
 
   /** Returns the body's parts. If the client expects a "100 Continue", asks for the first part. */
