@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The calls of {@code ringo table}. Unlike {@link Tables}, they never repeat a write. */
 public record TableKeys(Cluster cluster, Name table) {
@@ -83,7 +84,21 @@ public record TableKeys(Cluster cluster, Name table) {
   }
 
   public Download get(Name key, boolean partial, boolean asJson) {
-    return new Download(cluster.get(pathOf(key) + new Query().flag("partial", partial)), asJson);
+    Request request = cluster.get(pathOf(key) + new Query().flag("partial", partial));
+    return inTable(() -> new Download(request, asJson));
+  }
+
+  /** Runs a read of a key. The general advice for a missing key is about a domain's versions. */
+  private static <T> T inTable(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (CommandFailure e) {
+      throw e.code().equals("no-such-key") ? noValue().withCode(e.code()) : e;
+    }
+  }
+
+  private static CommandFailure noValue() {
+    return CommandFailure.notFound("the key has no value: it may have expired");
   }
 
   /**
@@ -121,9 +136,7 @@ public record TableKeys(Cluster cluster, Name table) {
     try {
       return write(request, Content.NONE, ifVersion, Written.class);
     } catch (CommandFailure e) {
-      throw ifVersion.isEmpty() && e.exitCode() == ExitCode.CONFLICT
-          ? CommandFailure.notFound("the key has no value: it may have expired")
-          : e;
+      throw ifVersion.isEmpty() && e.exitCode() == ExitCode.CONFLICT ? noValue() : e;
     }
   }
 
@@ -138,7 +151,7 @@ public record TableKeys(Cluster cluster, Name table) {
     // A deletion succeeds for any key. Only the reply to a GET tells a missing key from a missing
     // table.
     if (ifVersion.isEmpty() && !cluster.request("HEAD", pathOf(key)).isFound()) {
-      cluster.get(pathOf(key)).text();
+      inTable(cluster.get(pathOf(key))::text);
     }
     return write(cluster.request("DELETE", pathOf(key)), Content.NONE, ifVersion, Written.class);
   }

@@ -156,7 +156,9 @@ final class TableCommandsTest {
   void aMissingResourceHasItsOwnExitCode() {
     gateway.on("GET " + ITEM, 404, "{\"code\":\"no-such-key\",\"message\":\"No value.\"}");
     gateway.on("GET /mon/table/u/k", 404, "{\"code\":\"no-such-table\",\"message\":\"None.\"}");
-    assertThat(run("get", "t", "k/1").code()).isEqualTo(ExitCode.NOT_FOUND);
+    CommandRun absent = run("get", "t", "k/1");
+    assertThat(absent.code()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(absent.err()).contains("it may have expired").doesNotContain("ringo versions");
     CommandRun missing = run("get", "u", "k");
     assertThat(missing.code()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(missing.err()).contains("create one with 'ringo table create'");
