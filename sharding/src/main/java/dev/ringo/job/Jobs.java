@@ -36,22 +36,39 @@ public final class Jobs {
   private static final long WARNING_SPACING = Duration.ofMinutes(1).toNanos();
   private static final int MAX_CAUSE_LENGTH = 400;
 
+  /** How long the termination waits for running steps. One may wait for a reply in vain. */
+  private static final long STOP_TIMEOUT = Duration.ofSeconds(2).toNanos();
+
   private final ActorSystem<?> system;
   private final JobSettings settings;
   private final List<Runner<?>> runners = new CopyOnWriteArrayList<>();
+  private volatile boolean isStopped;
 
   public Jobs(ActorSystem<?> system) {
     this.system = system;
     this.settings = JobSettings.from(system.settings().config());
+    system.classicSystem().registerOnTermination(this::stop);
+  }
+
+  /** Ends the jobs, and waits for their steps, because they write to the node's directory. */
+  private void stop() {
+    isStopped = true;
+    runners.forEach(runner -> runner.queue.wakeUps().release());
+    long deadline = System.nanoTime() + STOP_TIMEOUT;
+    try {
+      for (Runner<?> runner : runners) {
+        TimeUnit.NANOSECONDS.timedJoin(runner.thread, deadline - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Starts a job. Its name, in lower case with hyphens, is shown to operators and in metrics. */
   public <K> void start(String name, JobQueue<K> queue, Job<K> job) {
     Runner<K> runner = new Runner<>(name, queue, job);
     runners.add(runner);
-    // A sleeping thread would keep the terminated system on the heap.
-    system.getWhenTerminated().thenRun(queue.wakeUps()::release);
-    daemon("ringo-" + name, runner::run).start();
+    runner.thread.start();
   }
 
   /** Starts a job that has no items, and runs a task with a fixed delay. */
@@ -114,6 +131,7 @@ public final class Jobs {
     private final String name;
     private final JobQueue<K> queue;
     private final Job<K> job;
+    private final Thread thread;
     private long unpausedNanos;
     private long resumeNanos = System.nanoTime();
     private long nextWarningNanos = resumeNanos;
@@ -122,6 +140,7 @@ public final class Jobs {
       this.name = name;
       this.queue = queue;
       this.job = job;
+      this.thread = daemon("ringo-" + name, this::run);
     }
 
     JobStatus status() {
@@ -141,7 +160,7 @@ public final class Jobs {
     }
 
     void run() {
-      while (!system.whenTerminated().isCompleted()) {
+      while (!isStopped) {
         long pause = resumeNanos - System.nanoTime();
         long delay = Math.max(queue.delay(), pause > 0 && job.isPaced() ? pause : 0);
         if (delay > 0) {

@@ -61,6 +61,29 @@ final class JobsTest {
     await().until(() -> status().state().isHealthy() && status().failed() == 0);
   }
 
+  @Test
+  void aStepThatHasBegunEndsBeforeTheSystemHasTerminated() throws Exception {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> terminating = new CompletableFuture<>();
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    // Akka runs the last of these callbacks first.
+    system.classicSystem().registerOnTermination((Runnable) () -> terminating.complete(null));
+    jobs.repeat(
+        "test",
+        Duration.ofMillis(1),
+        () -> {
+          begun.complete(null);
+          terminating.join();
+          // Unlike parking, this cannot return early.
+          new CompletableFuture<Void>().completeOnTimeout(null, 500, TimeUnit.MILLISECONDS).join();
+          hasEnded.set(true);
+        });
+    begun.get(1, TimeUnit.MINUTES);
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    assertThat(hasEnded).isTrue();
+  }
+
   /** The JVM throws this error when a mapped file is truncated. */
   @Test
   void aJobSurvivesAnErrorAndAnItemThatItCannotDescribe() {
