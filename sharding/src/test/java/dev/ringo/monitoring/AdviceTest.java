@@ -40,7 +40,7 @@ final class AdviceTest {
             .toList();
     assertThat(pages).isNotEmpty();
     for (String page : pages) {
-      String[] parts = page.replace(".md", "").split("#");
+      String[] parts = page.replace(".md", "").split("#", -1);
       Path file = ROOT.resolve("docs/" + parts[0] + ".md");
       assertThat(file).isRegularFile();
       if (parts.length > 1) {

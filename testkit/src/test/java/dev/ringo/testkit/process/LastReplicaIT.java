@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The drill of {@code docs/operations/recover.md#most-nodes-are-lost}: two of three disks are lost for good.
+ * The drill of {@code docs/operations/recover.md#most-nodes-are-lost}: two of three disks are lost
+ * for good.
  */
 @Tag("nightly")
 final class LastReplicaIT {

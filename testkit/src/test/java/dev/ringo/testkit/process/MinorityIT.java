@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the last of three nodes serves over HTTP and S3, as in {@code docs/operations/troubleshooting.md#read-from-a-minority}.
+ * What the last of three nodes serves over HTTP and S3, as in {@code
+ * docs/operations/troubleshooting.md#read-from-a-minority}.
  */
 @Tag("system")
 final class MinorityIT {
