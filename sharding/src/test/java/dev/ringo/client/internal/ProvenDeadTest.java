@@ -89,6 +89,7 @@ final class ProvenDeadTest {
   }
 
   @Test
+  @Tag("nightly")
   void aMemberThatLeavesIsNotDowned() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, SLOW_HEARTBEATS)) {
       ActorSystem<Void> leaver = cluster.system(2);
@@ -146,6 +147,7 @@ final class ProvenDeadTest {
   }
 
   @Test
+  @Tag("nightly")
   void turnedOffItProvesNothing() {
     try (LocalCluster cluster =
         LocalCluster.start(1, 1, Map.of("ringo.failure-detection.detect-process-exit", "off"))) {

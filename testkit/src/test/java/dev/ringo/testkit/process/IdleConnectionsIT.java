@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Idle connections to the ports between nodes, before, during and after the TLS handshake. */
-@Tag("system")
+@Tag("nightly")
 final class IdleConnectionsIT {
 
   /** The limit for each port, see {@code PendingConnections}. */

@@ -56,7 +56,7 @@ final class MainJobIT {
   }
 
   @Test
-  @Tag("system")
+  @Tag("nightly")
   void everyAcknowledgedRecordSurvivesTheKillOfTheCoordinatorsNode() throws Exception {
     writeKillAndRestart(Victim.FIRST_STARTED, NODE);
   }

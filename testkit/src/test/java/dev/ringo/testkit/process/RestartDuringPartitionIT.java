@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * The first node of a cluster in memory restarts while it is isolated. It knows only the addresses
  * of the others, and must not begin a cluster of its own.
  */
-@Tag("system")
+@Tag("nightly")
 final class RestartDuringPartitionIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
