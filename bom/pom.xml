@@ -7,7 +7,7 @@
   <!-- Parent of the root pom.xml, not its child: applications that import the BOM must not inherit the versions of our tests. -->
   <groupId>dev.ringo</groupId>
   <artifactId>ringo-bom</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
 
   <name>Ringo BOM</name>

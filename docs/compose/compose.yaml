@@ -2,7 +2,7 @@
 name: ringo
 
 x-node: &node
-  image: ringo:0.3.0
+  image: ringo:0.4.0
   # The image comes from `docker load`, not from a registry.
   pull_policy: never
   restart: unless-stopped

@@ -105,7 +105,7 @@ spec:
                 matchLabels: {app: ringo}
       containers:
         - name: ringo
-          image: ringo:0.3.0
+          image: ringo:0.4.0
           env:
             - name: POD_NAME
               valueFrom:

@@ -25,7 +25,7 @@
       <dependency>
         <groupId>dev.ringo</groupId>
         <artifactId>ringo-bom</artifactId>
-        <version>0.3.0</version>
+        <version>0.4.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

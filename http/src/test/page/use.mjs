@@ -15,7 +15,7 @@ test('a healthy cluster is shown with its nodes, domains and load', async (t) =>
   await nodes.filter({ hasText: 'per second' }).nth(2).waitFor();
   await nodes.getByText(/^leader, lag \d/).waitFor();
   assert.deepEqual((await nodes.locator('button').allTextContents()).sort(), cluster.nodes.map((node) => node.id.slice(0, 8)).sort());
-  for (const row of await nodes.allTextContents()) assert.match(row, /up.* [\d.]+ \wB of [\d.]+ \wB used, .* left, forecast after an hour.* of .*per second(leader|voter|observer), lag \d+0\.3\.0$/);
+  for (const row of await nodes.allTextContents()) assert.match(row, /up.* [\d.]+ \wB of [\d.]+ \wB used, .* left, forecast after an hour.* of .*per second(leader|voter|observer), lag \d+0\.4\.0$/);
   await page.locator('.overview').getByText('Off', { exact: true }).waitFor();
   await page.locator('.overview').getByText(/^(at least )?[\d.]+ kB$/).waitFor();
   await page.locator('#load ~ .charts canvas').nth(1).waitFor();

@@ -248,7 +248,7 @@ final class BulkCountIT {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
-                "../reader/target/ringo-reader-0.3.0.jar",
+                "../reader/target/ringo-reader-0.4.0.jar",
                 "../../examples/mapreduce/CountKeys.java",
                 "events",
                 data.toString())

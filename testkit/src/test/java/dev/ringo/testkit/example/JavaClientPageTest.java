@@ -57,7 +57,7 @@ final class JavaClientPageTest {
 
   @Test
   void theVersionOfTheDependencyIsThatOfTheBuild() throws IOException {
-    String version = "<version>0.3.0</version>";
+    String version = "<version>0.4.0</version>";
     assertThat(Files.readString(Path.of("pom.xml"))).contains(version);
     assertThat(Files.readString(PAGE)).contains(version);
   }

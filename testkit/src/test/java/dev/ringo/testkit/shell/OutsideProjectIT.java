@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class OutsideProjectIT {
 
   private static final Path ROOT = Launcher.SCRIPT.getParent();
-  private static final String VERSION = "0.3.0";
+  private static final String VERSION = "0.4.0";
   private static final long MINUTES = 10;
   private static final String OUT = "out";
   private static final String ERRORS = "errors";
