@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { answer, ask, bucketPage, finished } from './bucket-page.mjs';
 import { until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { HOSTILE, PHONE, cluster, fits, isAccessible } from './support.mjs';
 
 const numbered = (prefix, many) => Array.from({ length: many }, (_, i) => `${prefix}${1000 + i}`);
@@ -176,7 +177,7 @@ test('a download is one archive whose names are safe, and one that is too large 
   assert.deepEqual(await page.getByRole('dialog').getByRole('button').allTextContents(), ['Cancel']);
 });
 
-test('a folder is uploaded by a button, and the largest folder comes first', async (t) => {
+nightly('a folder is uploaded by a button, and the largest folder comes first', async (t) => {
   const { page, put, keys, visit } = await bucketPage(t, 'bulk-sizes', { versioning: 'Enabled' });
   const directory = join(cluster.directory, 'trip');
   mkdirSync(join(directory, 'day 1'), { recursive: true });
@@ -195,7 +196,7 @@ test('a folder is uploaded by a button, and the largest folder comes first', asy
   await isAccessible(page, 'folder sizes');
 });
 
-test('a file is uploaded in parts under a key that XML cannot express', async (t) => {
+nightly('a file is uploaded in parts under a key that XML cannot express', async (t) => {
   const { page, keys, visit } = await bucketPage(t, 'bulk-parts');
   await visit('\u0001\uffff/');
   await page.locator('input[type=file][multiple]').setInputFiles({ name: 'large', mimeType: 'text/plain', buffer: Buffer.alloc(2 ** 24 + 1) });
@@ -203,7 +204,7 @@ test('a file is uploaded in parts under a key that XML cannot express', async (t
   assert.deepEqual(await keys(), ['\u0001\uffff/large']);
 });
 
-test('Back keeps a search, and "Show deleted" stays on in other folders', async (t) => {
+nightly('Back keeps a search, and "Show deleted" stays on in other folders', async (t) => {
   const { page, s3, put, visit } = await bucketPage(t, 'bulk-view', { versioning: 'Enabled' });
   await put(['a&b #?/gone', 'xa&b']);
   await s3('DELETE', encodeURIComponent('a&b #?/gone'));

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { DESK, HOSTILE, PHONE, PICTURE, browser, fits, isAccessible, newPage, nodeWithTokens } from './support.mjs';
 
 const button = (parent, name) => parent.getByRole('button', { name, exact: true });
@@ -226,7 +227,7 @@ async function recordVideo() {
   return [...new Uint8Array(await new Blob(parts).arrayBuffer())];
 }
 
-test('values are previewed by type', { timeout: 180_000 }, async (t) => {
+nightly('values are previewed by type', { timeout: 180_000 }, async (t) => {
   const { page, url, ask, put, visit } = await setUp(t, 'previews');
   // One second of silence: 8 kHz, 8 bits, mono.
   const wavHeader = Buffer.from('52494646641f000057415645666d74201000000001000100401f0000401f00000100080064617461401f0000', 'hex');

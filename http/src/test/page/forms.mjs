@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { nightly } from './nightly.mjs';
 import { DESK, PHONE, fits, isAccessible, newPage, nodeWithTokens, open, url } from './support.mjs';
 
 async function request(origin, token, method, path, body) {
@@ -63,7 +64,7 @@ test('a name that exists is refused, and nothing of it changes', async (t) => {
   assert.doesNotMatch(await send('GET', 's3/taken/?versioning'), /Enabled/);
 });
 
-test('of two people who create a bucket, domain or table at once, one is told that it exists', async (t) => {
+nightly('of two people who create a bucket, domain or table at once, one is told that it exists', async (t) => {
   const pages = [await openAt(t, '/#/'), await openAt(t, '/#/')];
   for (const kind of ['bucket', 'domain', 'table']) {
     const name = `twin-${kind}`;
@@ -115,7 +116,7 @@ test('a setting that is submitted twice stays as it was set', async (t) => {
   assert.deepEqual(JSON.parse(await send('GET', 's3/twice/?policy')).Statement.flatMap((one) => one.Resource), ['arn:aws:s3:::twice/www/*']);
 });
 
-test('a lifecycle rule is a sentence', async (t) => {
+nightly('a lifecycle rule is a sentence', async (t) => {
   const rule = (filter, actions, status = 'Enabled') => `<Rule><Status>${status}</Status><Filter>${filter}</Filter>${actions}</Rule>`;
   await send('PUT', 's3/rules/');
   await send('PUT', 's3/rules/?lifecycle', `<LifecycleConfiguration>${[
@@ -233,7 +234,7 @@ test("a table's page shows and sets deadlines, and a new value keeps its key's",
   await page.getByText('None: new keys do not expire.').waitFor();
 });
 
-test('Find says what it matches, and Back keeps it', async (t) => {
+nightly('Find says what it matches, and Back keeps it', async (t) => {
   const page = await open(t, DESK, '/#/');
   await page.getByPlaceholder('Name contains').fill('vent');
   await page.getByRole('link', { name: 'events' }).click();
@@ -247,7 +248,7 @@ test('Find says what it matches, and Back keeps it', async (t) => {
   assert.equal(await page.getByPlaceholder('Name contains').inputValue(), 'vent');
 });
 
-test('a chart survives a range that shrinks under the pointer', async (t) => {
+nightly('a chart survives a range that shrinks under the pointer', async (t) => {
   const page = await newPage(t, DESK, url);
   let idle = 0;
   await page.route(/load\?hour/, (route) => {
@@ -266,7 +267,7 @@ test('a chart survives a range that shrinks under the pointer', async (t) => {
   await page.locator('.u-legend').first().getByText('1.0').first().waitFor();
 });
 
-test('a job that fails on a single node gets a headline that agrees with the summary', async (t) => {
+nightly('a job that fails on a single node gets a headline that agrees with the summary', async (t) => {
   const { url: origin, admin } = await nodeWithTokens();
   const health = JSON.parse(await request(origin, admin, 'GET', 'ring/health'));
   const page = await newPage(t, DESK, origin);

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { answer, ask, bucketPage, finished } from './bucket-page.mjs';
 import { Cluster, freePorts, until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { DESK, cluster, isAccessible, newPage } from './support.mjs';
 
 const controls = async (page) => (await page.locator('main section').getByRole('button').allTextContents()).map((text) => text.trim());
@@ -117,7 +118,7 @@ test('a link says when it ends, and never serves other content', async (t) => {
   await page.getByText('when your token expires').waitFor();
 });
 
-test('behind TLS, a link works until the time that it names', async (t) => {
+nightly('behind TLS, a link works until the time that it names', async (t) => {
   const tls = join(cluster.directory, 'tls');
   mkdirSync(tls);
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '3650', '-subj', '/CN=test',

@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { DESK, PHONE, browser, fits, isAccessible, open, state, url } from './support.mjs';
 
-test('axe finds nothing serious in light, dark and on a phone', async (t) => {
+nightly('axe finds nothing serious in light, dark and on a phone', async (t) => {
   for (const options of [DESK, { ...DESK, colorScheme: 'dark' }, { ...PHONE, colorScheme: 'dark' }]) {
     const page = await open(t, options);
     await page.locator('.nodes tbody tr').nth(2).waitFor();
@@ -25,7 +26,7 @@ test('axe finds nothing serious in light, dark and on a phone', async (t) => {
   }
 });
 
-test('a thousand domains and fifty nodes can be browsed', async (t) => {
+nightly('a thousand domains and fifty nodes can be browsed', async (t) => {
   const [one] = await (await fetch(`${url}/mon/ring/nodes?detail`)).json();
   const nodes = Array.from({ length: 50 }, (_, i) => ({
     ...one, node: `ringo-${(i * 83886080).toString(16).padStart(8, '0')}${'0'.repeat(24)}@10.0.0.${i}`, ok: i !== 42, disk_growth: 1e9, disk_full_in: 12,
@@ -58,7 +59,7 @@ test('a thousand domains and fifty nodes can be browsed', async (t) => {
   }
 });
 
-test('polling pauses while the page is hidden and backs off on errors', async (t) => {
+nightly('polling pauses while the page is hidden and backs off on errors', async (t) => {
   const page = await open(t);
   await state(page, 'ok');
   page.mayFail = true;
@@ -102,7 +103,7 @@ test('a page of another site cannot create a domain', async (t) => {
   assert.doesNotMatch(await (await fetch(`${url}/mon/data`)).text(), /stolen/);
 });
 
-test('ten thousand chunks are paged, and background work shows its progress', async (t) => {
+nightly('ten thousand chunks are paged, and background work shows its progress', async (t) => {
   const health = await (await fetch(`${url}/mon/ring/health`)).json();
   const rebuild = { replicas_left: 40, bytes_left: 4e9, bytes_per_second: 2e7, seconds_left: 200 };
   const domain = JSON.stringify({ domain: 'big', path: 'big', id: '0', replicas: 3, chunks: 10000, entries: 1e9, size: 1e12 });

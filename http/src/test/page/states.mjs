@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { DESK, HOSTILE, PHONE, cluster, create, fits, image, isAccessible, open, post, state, url } from './support.mjs';
 
 const row = async (page, title) => (await page.locator(`dt:text-is("${title}") + dd`).textContent()).trim();
 
-test('the jobs are listed, and a failing one names its item and cause', async (t) => {
+nightly('the jobs are listed, and a failing one names its item and cause', async (t) => {
   const page = await open(t, PHONE);
   await page.getByText(/^Show \d+ jobs?$/).click();
   await page.locator('.jobs [data-state=ok]', { hasText: /^inode-reserve(idle|working)/ }).waitFor();
@@ -34,7 +35,7 @@ test('data in memory is announced', async (t) => {
   await page.getByText('In memory: all data is lost when the nodes stop.').waitFor();
 });
 
-test('a standby shows its lag, and why its mirror has stopped', async (t) => {
+nightly('a standby shows its lag, and why its mirror has stopped', async (t) => {
   const send = async (path, options) => {
     const reply = await fetch(url + path, options);
     const text = await reply.text();

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './cluster.mjs';
+import { nightly } from './nightly.mjs';
 import { DESK, TIMEOUT_MS, browser, isAccessible, state, withTokens } from './support.mjs';
 
 async function expiredToken({ url, create }, name) {
@@ -128,7 +129,7 @@ test('the key form refuses mistakes, a new secret comes into view, and expired k
   assert.deepEqual((await ask('GET', '/mon/caller', token)).granted.read, ['shared/app/*', 'two%20words']);
 });
 
-test('the key form says beforehand that there is no master key', async (t) => {
+nightly('the key form says beforehand that there is no master key', async (t) => {
   const { url, admin, ask, page, signIn } = await withTokens(t);
   // The shared node has a master key. TokensTest checks the reply of one that has none.
   const json = { ...await ask('GET', '/mon/caller'), no_access_keys: 'This node has no master key.' };

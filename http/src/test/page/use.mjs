@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { nightly } from './nightly.mjs';
 import { DESK, HOSTILE, PHONE, PICTURE, cluster, create, fits, open, post, state, url } from './support.mjs';
 
 test('a healthy cluster is shown with its nodes, domains and load', async (t) => {
@@ -76,7 +77,7 @@ test('a domain is created, and its values are put, looked at and downloaded', as
   await page.getByText(/Nothing was changed: .*needs/).waitFor();
 });
 
-test('keys are found by prefix, page by page', async (t) => {
+nightly('keys are found by prefix, page by page', async (t) => {
   await create('pages');
   const lines = Array.from({ length: 250 }, (_, i) => JSON.stringify({ key: `${i % 2 ? 'odd' : 'even'}/${1000 + i}`, text: 'v' }));
   const put = await fetch(`${url}/mon/data/pages?batch&summary`, { method: 'POST', headers: { 'Content-Type': 'application/x-ndjson' }, body: lines.join('\n') });
@@ -144,7 +145,7 @@ test('a link leads to no other path than that of a key', async (t) => {
   assert.equal(await key.inputValue(), '');
 });
 
-test('the keyboard is enough', async (t) => {
+nightly('the keyboard is enough', async (t) => {
   const page = await open(t, DESK, '/#/');
   await page.locator('.domains tbody tr').nth(2).waitFor();
   const tabTo = async (name) => {
