@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("system")
+@Tag("nightly")
 final class CoordinatorMailboxTest {
 
   @Test

@@ -10,7 +10,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("system")
+@Tag("nightly")
 final class ProcessExitDetectorTest {
 
   /** A node would wait in vain for the heartbeats of the others, and report them as unreachable. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of the cluster's health while the node that writes it is lost and comes back. */
-@Tag("system")
+@Tag("nightly")
 final class HealthLogTest {
 
   private static final NodeId LOWEST = NodeId.parse("0".repeat(32));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes join, and get copies of sealed chunks with inline and large values. */
-@Tag("system")
+@Tag("nightly")
 final class BackgroundWorkTest {
   private static final int CHUNKS = 3;
   private static final Map<String, Object> SETTINGS =

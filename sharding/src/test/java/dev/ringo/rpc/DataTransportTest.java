@@ -81,6 +81,7 @@ class DataTransportTest {
 
   /** So an application behind a firewall gets its answers as quickly as others. */
   @Test
+  @Tag("nightly")
   void aMemberAnswersOnTheConnectionThatItAccepted() throws IOException {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       cluster.join(Map.of("ringo.transport.enabled", "off"));
@@ -135,6 +136,7 @@ class DataTransportTest {
   }
 
   @Test
+  @Tag("nightly")
   void messagesArriveLocallyAndWithoutAConnection() {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       ActorSystem<Void> here = cluster.system(1);
@@ -150,6 +152,7 @@ class DataTransportTest {
   }
 
   @Test
+  @Tag("nightly")
   void aTerminatedMemberHasNoConnection() {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       ActorSystem<Void> here = cluster.system(0);

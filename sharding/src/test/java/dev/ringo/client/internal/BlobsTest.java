@@ -211,6 +211,7 @@ final class BlobsTest {
 
   /** It does not know the new domain's internal name yet. */
   @Test
+  @Tag("nightly")
   void aNodeThatHasJustJoinedPutsABlobIntoADomainThatWasRecreated() throws Exception {
     try (LocalCluster young = LocalCluster.start(0, 1, Map.of())) {
       young.join(NodeDirectory.create(root, NodeId.random()));

@@ -76,6 +76,7 @@ final class CatalogTest {
   }
 
   @Test
+  @Tag("nightly")
   void everyMemberListsTheDomainsAlsoOneThatJoinsLater() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
       await(cluster.client(0).create(DomainName.of("b"), CREATE));
@@ -286,6 +287,7 @@ final class CatalogTest {
   }
 
   @Test
+  @Tag("nightly")
   void aDomainExistsRightAfterATakeover() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 0, Map.of())) {
       Created created = (Created) await(cluster.client(0).create(DOMAIN, CREATE));
@@ -301,6 +303,7 @@ final class CatalogTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRequestEndsWhenItsNodeIsRemoved() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       NodeId node = Services.of(cluster.system(2)).member().view().ownNode().orElseThrow();
@@ -317,6 +320,7 @@ final class CatalogTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeStillAnswersAfterMessagesThatItCouldNotHandle() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       cluster.create("events", CREATE);

@@ -201,6 +201,7 @@ final class DamagedDomainTest {
   }
 
   @Test
+  @Tag("nightly")
   void filesThatHaveLostTrailersAreRewritten() throws Exception {
     fill(2);
     Awaitility.await("passivation on the owner's node and on the other")
@@ -251,6 +252,7 @@ final class DamagedDomainTest {
 
   /** Neither replica can vouch for the other, and one file no longer names its domain. */
   @Test
+  @Tag("nightly")
   void unreadableReplicasOfADeletedDomainAreQuarantined() throws Exception {
     fill(2);
     Path otherData = dataOf(MEMBER - 1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a table whose only replica is intact in memory. */
-@Tag("system")
+@Tag("nightly")
 final class DamagedTableTest {
 
   private static final String VALUE = "a value of a table";

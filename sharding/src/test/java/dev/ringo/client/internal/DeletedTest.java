@@ -112,6 +112,7 @@ final class DeletedTest {
   }
 
   @Test
+  @Tag("nightly")
   void aDeletionWaitsForATimerOnlyIfAMemberIsSilent() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 2, Map.of())) {
       RingoClient writer = cluster.client(1);
@@ -149,6 +150,7 @@ final class DeletedTest {
 
   /** Each step uses another member, as none of them may use the deleted domain any longer. */
   @Test
+  @Tag("nightly")
   void aNameIsFreeForAllMembersOnceItIsDeleted() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       join(cluster);
@@ -248,6 +250,7 @@ final class DeletedTest {
    * a join.
    */
   @Test
+  @Tag("nightly")
   void aLockIsGivenAsTheReasonAlsoRightAfterAJoin() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient member = cluster.client(0);

@@ -180,6 +180,7 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("nightly")
   void theEndOfAnErasureIsReportedWithoutAPoll() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       ErasedKeys erased = new ErasedKeys(cluster.system(0));
@@ -219,6 +220,7 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
     Map<String, Object> small =
         Map.of("ringo.domain.chunk-size", 20_000, "ringo.erasure.max-records", 2);
@@ -262,6 +264,7 @@ final class ErasedValuesTest {
 
   /** A replica is not published while it reads its events, as after the previous erasure. */
   @Test
+  @Tag("nightly")
   void aReplicaInMemoryIsErasedEvenWhileItIsNotPublished() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
@@ -287,6 +290,7 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aBlobThatCannotBeRepairedIsNoDamageAfterItsErasure(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
@@ -318,6 +322,7 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeRemembersAnyNumberOfErasedBlobs(@TempDir Path root) throws Exception {
     BlobFiles files = new BlobFiles(root);
     ChunkId chunk = ChunkId.of(0, NAME);
@@ -416,6 +421,7 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("nightly")
   void theDiscardedAttemptOfAnErasedVersionLeavesAllFiles(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     ChunkId chunk = ChunkId.of(0, NAME);
@@ -513,6 +519,7 @@ final class ErasedValuesTest {
 
   /** A changed digit of a time would erase later values, too. */
   @Test
+  @Tag("nightly")
   void aNodeWithADamagedErasureListRepeatsTheErasures(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
@@ -540,6 +547,7 @@ final class ErasedValuesTest {
 
   /** The first attempt gets no reply, and the erasure covers ids with the current time. */
   @Test
+  @Tag("nightly")
   void aPutOfAnErasedKeyIsStoredAlthoughItsOwnerFails() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       RingoClient client = cluster.client(0);
@@ -685,6 +693,7 @@ final class ErasedValuesTest {
 
   /** The state left by a node that crashes while quarantining an unreadable replica. */
   @Test
+  @Tag("nightly")
   void anEmptyDirectoryOfADamagedReplicaDoesNotHoldUpAnErasure(@TempDir Path root)
       throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());

@@ -188,6 +188,7 @@ final class HolesTest {
   /** The large value is the last copy. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("nightly")
   void anOnlyCopyWithoutItsDataFileIsReportedAndKeepsItsBlobs(boolean isPassivated)
       throws Exception {
     join();
@@ -216,6 +217,7 @@ final class HolesTest {
 
   /** Regression: the second request to reopen it met an actor that could not recover. */
   @Test
+  @Tag("nightly")
   void theFileCheckHasATruncatedIdleReplicaRebuilt() throws Exception {
     cluster.close();
     cluster =

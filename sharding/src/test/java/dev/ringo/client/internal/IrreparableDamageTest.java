@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("system")
+@Tag("nightly")
 final class IrreparableDamageTest {
   private static final DomainName NAME = DomainName.of("archive");
 

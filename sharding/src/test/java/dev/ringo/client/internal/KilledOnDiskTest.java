@@ -78,6 +78,7 @@ final class KilledOnDiskTest {
 
   /** No node has chunk 0. After a start, the ids tell how old the entries of chunk 1 are. */
   @Test
+  @Tag("nightly")
   void anOldChunkTakesIdempotencyKeysWithoutTheChunkBeforeIt() throws Exception {
     NodeDirectory directory = NodeDirectory.create(root, NodeId.random());
     PutOptions put = PutOptions.within(Duration.ofMinutes(1));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that gets more idempotency keys than it may keep. */
-@Tag("system")
+@Tag("nightly")
 final class ManyIdempotencyKeysTest {
 
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);

@@ -138,6 +138,7 @@ final class MissingNodesTest {
 
   /** The old disks may only be unmounted. */
   @Test
+  @Tag("nightly")
   void emptyDisksDoNotMakeSuchAValueAbsent(@TempDir Path empty) throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
       loseInSyncReplicas(cluster);
@@ -344,6 +345,7 @@ final class MissingNodesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeWhoseHandoverTimesOutIsMissing() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.leave.timeout", "1 s"))) {
       await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));

@@ -211,6 +211,7 @@ final class MovingReplicasTest {
   }
 
   @Test
+  @Tag("nightly")
   void nodesInMemoryThatAllLeaveKeepTheirReplicasUntilAnotherJoins() throws Exception {
     Map<String, Object> settings = new HashMap<>(SOON);
     settings.put("ringo.leave.timeout", "1 ms");
@@ -350,6 +351,7 @@ final class MovingReplicasTest {
 
   /** Within the budget, the replica would take an hour to catch up. */
   @Test
+  @Tag("nightly")
   void aReplicaThatPutsWaitForIsNotThrottled(@TempDir Path root) throws Exception {
     Map<String, Object> settings = Map.of("ringo.replication.catch-up-bytes-per-second", "1 KiB");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {

@@ -39,6 +39,7 @@ final class NewDomainsTest {
   }
 
   @Test
+  @Tag("nightly")
   void theNodeThatCreatedADomainListsItImmediately() throws Exception {
 
     try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {

@@ -255,6 +255,7 @@ final class OfflineChunksTest {
   }
 
   @Test
+  @Tag("nightly")
   void requestsToAnUnrecoverableChunkFailAtOnceUntilItsLossIsAccepted() throws Exception {
     try (cluster) {
       NodeDirectory node = NodeDirectory.create(root, NodeId.random());
@@ -345,6 +346,7 @@ final class OfflineChunksTest {
   }
 
   @Test
+  @Tag("nightly")
   void aMissingFileCountsAsEmptyOnceItsLossIsAccepted() throws Exception {
     try (cluster) {
       NodeDirectory node = NodeDirectory.create(root, NodeId.random());

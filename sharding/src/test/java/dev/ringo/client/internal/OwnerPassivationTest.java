@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The owner of a domain that is used occasionally. */
-@Tag("system")
+@Tag("nightly")
 final class OwnerPassivationTest {
 
   private static final Duration IDLE = Duration.ofMillis(100);

@@ -76,6 +76,7 @@ final class ProvenDeadTest {
   }
 
   @Test
+  @Tag("nightly")
   void theVoterOfTwoContinuesAlone() {
     try (LocalCluster cluster = LocalCluster.start(2, 0, SLOW_HEARTBEATS)) {
       UniqueAddress victim = addressOf(cluster.system(1));

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that returns with an old copy of its directory, as from a snapshot of its machine. */
-@Tag("system")
+@Tag("nightly")
 final class RestoredDirectoryTest {
 
   /** Timeout for a node that is not yet known to be missing. */

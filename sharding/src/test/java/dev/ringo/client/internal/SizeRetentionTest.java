@@ -98,6 +98,7 @@ final class SizeRetentionTest {
   }
 
   @Test
+  @Tag("nightly")
   void theNewestValuesStayInASmallDomain() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);

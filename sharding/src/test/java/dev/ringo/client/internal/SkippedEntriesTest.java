@@ -52,6 +52,7 @@ final class SkippedEntriesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aSubscriptionSkipsThemIfConfigured(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * An entry whose value is lost, so that no replica can take it, does not block the others forever.
  */
-@Tag("system")
+@Tag("nightly")
 final class StalledOwnerTest {
 
   @Test

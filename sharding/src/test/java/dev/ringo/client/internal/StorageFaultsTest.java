@@ -112,6 +112,7 @@ final class StorageFaultsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aDetectedRollbackWaitsForTheIntactReplica() throws Exception {
     Path old = acknowledgeOnTwoNodesAndStop();
     // Otherwise the node loses its vote, and two of three are a minority anyway.

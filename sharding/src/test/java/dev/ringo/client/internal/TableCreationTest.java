@@ -49,6 +49,7 @@ final class TableCreationTest {
   }
 
   @Test
+  @Tag("nightly")
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2))) {
       TableOptions usual = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2);

@@ -203,6 +203,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
+  @Tag("nightly")
   void conditionsHoldAfterATakeoverThatScansNothing() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 1, SETTINGS)) {
       create(cluster, partitions(1));
@@ -281,6 +282,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
+  @Tag("nightly")
   void replicasAgreeAndAWatcherMissesNothingThoughNodesCrashAndJoinWhileKeysAreSetAndDeleted()
       throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 1, SETTINGS)) {
@@ -460,6 +462,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
+  @Tag("nightly")
   void anUnreadableReplicaIsQuarantinedAndRebuilt() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SETTINGS)) {
       List<NodeDirectory> directories = new ArrayList<>();

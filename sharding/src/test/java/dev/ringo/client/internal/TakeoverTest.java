@@ -116,6 +116,7 @@ final class TakeoverTest {
   }
 
   @Test
+  @Tag("nightly")
   void noPutIsLostOrDuplicatedWhenReplicaChildrenFail() throws Exception {
     // Rules out the other ways to make progress: replacing the owner, and excluding the replica.
     Map<String, Object> settings =
@@ -152,6 +153,7 @@ final class TakeoverTest {
   }
 
   @Test
+  @Tag("nightly")
   void theLastOfThreeReplicasContinuesWithAllAcknowledgedPuts() throws Exception {
     // On a busy machine, the replica that is left would otherwise count as lagging behind.
     Map<String, Object> settings = Map.of("ringo.replication.max-replica-lag", "20 s");
@@ -202,6 +204,7 @@ final class TakeoverTest {
   }
 
   @Test
+  @Tag("nightly")
   void anOwnerWaitsForCapacityInAReplicaThatItNeedsAndContinuesWithGets() throws Exception {
     Map<String, Object> settings =
         Map.of(
@@ -225,6 +228,7 @@ final class TakeoverTest {
   }
 
   @Test
+  @Tag("nightly")
   void aFullReplicaTakesTheEntriesThatACommitWaitsFor() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       addSmallReplica(cluster);

@@ -81,6 +81,7 @@ final class TerminatedSystemTest {
   }
 
   @Test
+  @Tag("nightly")
   void aPutThatWaitsForItsPolicyIsRefused() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
@@ -98,6 +99,7 @@ final class TerminatedSystemTest {
   }
 
   @Test
+  @Tag("nightly")
   void statusRequestsDoNotHang() throws Exception {
     Duration time = Duration.ofSeconds(2);
     CompletionStage<Boolean> nodes;

@@ -45,6 +45,7 @@ final class UnlistedDomainsTest {
   private static final DomainName NAME = DomainName.of("letters");
 
   @Test
+  @Tag("nightly")
   void aKeyIsErasedRightAfterAStart(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {

@@ -380,6 +380,7 @@ final class ReplicaRewriteTest {
   }
 
   @Test
+  @Tag("nightly")
   void aReplicaInMemoryIsCompacted() throws Exception {
     try (LocalCluster memory = LocalCluster.start(1, 0, SETTINGS)) {
       DomainName bucket = fill(memory.system(0), "memory");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** The roots of chunks that have expired. */
 @Order(4)
-@Tag("system")
+@Tag("nightly")
 final class ExpiredRootsTest {
 
   private static final DomainName NAME = DomainName.of("ledger");
