@@ -74,7 +74,17 @@ final class DamageTest {
   @Test
   @Tag("system")
   void undamagedEventsRemainReadable() throws IOException {
-    for (int seed = 0; seed < 20; seed++) {
+    damageRandomFiles(4);
+  }
+
+  @Test
+  @Tag("nightly")
+  void undamagedEventsRemainReadableInManyFiles() throws IOException {
+    damageRandomFiles(20);
+  }
+
+  private void damageRandomFiles(int files) throws IOException {
+    for (int seed = 0; seed < files; seed++) {
       Random random = new Random(seed);
       Files.deleteIfExists(WrittenEvents.dataIn(directory));
       List<Committer.Event> events = written(random);
