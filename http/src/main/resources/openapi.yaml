@@ -951,7 +951,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - name: If-None-Match
           in: header
-          description: In a batch, a key that has a value keeps it, and its item is answered with `["exists",VERSION]`
+          description: In a batch, a key that has a value keeps it, and its item is answered with `["exists",VERSION]`. A line with `if_version` sets its key only if that has this version, or no value for 0
           schema: {type: string, enum: ['*']}
       requestBody:
         content:

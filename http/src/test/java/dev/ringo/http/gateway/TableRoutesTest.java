@@ -148,6 +148,26 @@ final class TableRoutesTest {
   }
 
   @Test
+  void aLineWithAVersionSetsOnlyAKeyThatHasIt() {
+    String row = "{\"key\":\"guarded\",\"text\":\"%s\",\"if_version\":%s}\n";
+    List<String> lines =
+        batch("T", row.formatted("a", 7) + row.formatted("b", 0) + row.formatted("c", 0))
+            .text()
+            .lines()
+            .toList();
+    long version = json(lines.get(1)).get(1).longValue();
+    assertThat(lines)
+        .startsWith("[\"exists\",0]", "[\"ok\"," + version + "]", "[\"exists\"," + version + "]");
+
+    batch("T", row.formatted("d", version) + row.formatted("e", version), "If-None-Match: *");
+
+    for (String bad : List.of("-1", "1.5", "true", "9".repeat(20))) {
+      assertThat(batch("T", row.formatted("f", bad)).text()).contains("bad-item", "if_version");
+    }
+    assertThat(get("/mon/table/T/guarded").text()).isEqualTo("d");
+  }
+
+  @Test
   void aBatchRefusesWhatATableCannotDo() {
     String row = "{\"key\":\"refused\",\"text\":\"1\"}\n";
     Reply described = batch("T", row.replace("}", ",\"metadata\":{\"type\":\"a/b\"}}") + row);

@@ -61,7 +61,6 @@ public final class Request {
   private boolean sent;
   private boolean unreachable;
   private boolean outcomeUnknown;
-  private boolean timedOut;
 
   Request(GatewayTransport transport, String method, URI base, String path) {
     this.transport = transport;
@@ -192,10 +191,24 @@ public final class Request {
 
   /** Like {@link #set}, with a condition. Returns whether the condition held. */
   public boolean setIf(String header, String condition, byte[] value) {
+    return with(header, condition).trySet(it -> it.send(value));
+  }
+
+  /** Like {@link #set}, and returns whether the condition of the request held. */
+  public boolean trySet(UnaryOperator<Request> send) {
     return CommandFailure.emptyIf(
-            failure -> failure.exitCode() == ExitCode.CONFLICT,
-            () -> with(header, condition).set(it -> it.send(value)))
+            failure -> failure.exitCode() == ExitCode.CONFLICT, () -> set(send))
         .isPresent();
+  }
+
+  /** Sets the version that a table's key must have; 0 for no value. */
+  public Request ifVersion(long version) {
+    return version == 0 ? with("If-None-Match", "*") : with("If-Match", "\"" + version + "\"");
+  }
+
+  /** Returns the version of a table's key in the response to a write; 0 for no value. */
+  public long version() {
+    return response().header("ETag").map(tag -> Long.valueOf(tag.replaceAll("\\D", ""))).orElse(0L);
   }
 
   /**
@@ -364,11 +377,6 @@ public final class Request {
     return outcomeUnknown;
   }
 
-  /** Whether the gateway fell silent, so that it may still act on the request at any time. */
-  public boolean isTimedOut() {
-    return timedOut && outcomeUnknown;
-  }
-
   private CommandFailure refused() {
     int status = response().status();
     String text;
@@ -422,7 +430,6 @@ public final class Request {
   }
 
   private CommandFailure describe(Kind kind, String reason) {
-    timedOut = kind == Kind.TIMEOUT;
     String lost = "the connection to %s was lost: %s".formatted(base, reason);
     String noTls = "TLS handshake failed with %s: %s".formatted(base, reason);
     return switch (kind) {

@@ -9,7 +9,8 @@ import java.util.Optional;
 sealed interface BatchItem {
 
   /**
-   * An item to put. A restored item carries its original entry id, and only a table's has a ttl.
+   * An item to put. A restored item carries its original entry id, and only a table's has a ttl, or
+   * a version that its key must have, which is 0 for no value.
    */
   record Valid(
       byte[] key,
@@ -17,11 +18,19 @@ sealed interface BatchItem {
       Metadata metadata,
       Optional<String> idempotencyKey,
       Optional<EntryId> restoredId,
-      TimeToLive ttl)
+      TimeToLive ttl,
+      Optional<Long> ifVersion)
       implements BatchItem {
 
     Valid(byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey) {
-      this(key, value, metadata, idempotencyKey, Optional.empty(), TimeToLive.Rule.DEFAULT);
+      this(
+          key,
+          value,
+          metadata,
+          idempotencyKey,
+          Optional.empty(),
+          TimeToLive.Rule.DEFAULT,
+          Optional.empty());
     }
 
     int bytes() {

@@ -142,13 +142,13 @@ record Batches(GatewayContext context, Uploads uploads) {
         : Optional.empty();
   }
 
-  /** Sets a key. An item's own time to live overrides that of the batch. */
+  /** Sets a key. An item's own time to live and condition override those of the batch. */
   private static CompletionStage<WriteResult> set(
       Table<byte[], byte[]> table, BatchItem.Valid item, boolean requiresAbsence) {
     Table<byte[], byte[]> view =
         item.ttl() == TimeToLive.Rule.DEFAULT ? table : table.withTimeToLive(item.ttl());
-    return requiresAbsence
-        ? view.putIfAbsent(item.key(), item.value())
+    return requiresAbsence || item.ifVersion().isPresent()
+        ? view.compareAndSet(item.key(), item.ifVersion().orElse(0L), item.value())
         : view.put(item.key(), item.value());
   }
 

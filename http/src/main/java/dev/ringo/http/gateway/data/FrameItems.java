@@ -80,7 +80,8 @@ final class FrameItems extends BatchBody {
                 own,
                 Optional.empty(),
                 Optional.of(frame.id()),
-                TimeToLive.Rule.DEFAULT));
+                TimeToLive.Rule.DEFAULT,
+                Optional.empty()));
   }
 
   private Optional<BatchItem> parseMetadata(Frame frame) {

@@ -4,6 +4,7 @@ import akka.util.ByteString;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.gateway.data.BatchItem.Valid;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.TimeToLive;
@@ -30,7 +31,8 @@ final class LineItems extends BatchBody {
 
   LineItems(int maxValue, long drainLimit, boolean isForTable) {
     super(drainLimit);
-    this.otherFields = isForTable ? Set.of("time", "ttl", "deadline") : Set.of("time");
+    this.otherFields =
+        isForTable ? Set.of("time", "ttl", "deadline", "if_version") : Set.of("time");
     this.maxValue = maxValue;
     this.maxLine = maxValue / 3 * 4 + LINE_OVERHEAD;
   }
@@ -92,12 +94,14 @@ final class LineItems extends BatchBody {
     JsonItem item;
     Metadata metadata;
     TimeToLive ttl;
+    Optional<Long> ifVersion;
     try {
       Map<String, JsonItem.Field> fields =
           JsonItem.fields(
               line, name -> JsonItem.FIELDS.contains(name) || otherFields.contains(name));
       item = JsonItem.of(fields, "time");
       ttl = TimesToLive.parse(JsonItem.textOf(fields, "ttl"), JsonItem.textOf(fields, "deadline"));
+      ifVersion = JsonItem.textOf(fields, "if_version").map(LineItems::version);
       metadata =
           item.metadata().withTime(item.time().map(EventTime::parse).or(item.metadata()::time));
     } catch (IllegalArgumentException e) {
@@ -113,7 +117,18 @@ final class LineItems extends BatchBody {
     return item.value().length > maxValue
         ? tooLarge(maxValue)
         : new Valid(
-            item.key(), item.value(), metadata, item.idempotencyKey(), Optional.empty(), ttl);
+            item.key(),
+            item.value(),
+            metadata,
+            item.idempotencyKey(),
+            Optional.empty(),
+            ttl,
+            ifVersion);
+  }
+
+  private static long version(String text) {
+    return Parameters.version(text)
+        .orElseThrow(() -> new IllegalArgumentException("if_version must be a version, or 0"));
   }
 
   private BatchItem tooLong() {

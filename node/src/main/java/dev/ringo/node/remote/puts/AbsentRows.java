@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** Adds rows to a table in batches, and overwrites no value. Not thread-safe. */
 public final class AbsentRows {
@@ -26,7 +25,7 @@ public final class AbsentRows {
    * @param existing gets the rows whose key had a value, possibly from a request that was repeated
    */
   public AbsentRows(Cluster cluster, Name table, Puts.Stored added, Puts.Stored existing) {
-    puts = new TablePuts(cluster, table, added, Optional.of(existing), UnaryOperator.identity());
+    puts = new TablePuts(cluster, table, added, Optional.of(existing));
   }
 
   /** Writes a row at the latest in the next {@link #flush}. */

@@ -12,7 +12,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** One attempt to put items into a domain or table, as lines of JSON. */
@@ -32,16 +34,16 @@ final class BatchRequest {
   }
 
   /**
-   * The stored items, those whose key has kept its value, and why the others may not be stored, all
-   * in the order of the request.
+   * The stored items, those whose condition has failed, with the version of their key, and why the
+   * others may not be stored, all in the order of the request.
    */
-  record Outcome(List<Item> stored, List<Item> existing, List<CommandFailure> failures) {}
+  record Outcome(List<Item> stored, Map<Item, Long> existing, List<CommandFailure> failures) {}
 
   private BatchRequest() {}
 
   /** Sends the items. Throws if the gateway refuses the request as a whole, or does not reply. */
   static Outcome send(Request request, List<Item> items, Fields fields) throws IOException {
-    Outcome outcome = new Outcome(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    Outcome outcome = new Outcome(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     BufferedReader lines = request.with("Accept", LINES).send(body(items, fields)).batchResults();
     try (lines) {
       for (Item item : items) {
@@ -51,7 +53,7 @@ final class BatchRequest {
         } else if (line.startsWith("[\"ok\"")) {
           outcome.stored().add(item);
         } else if (line.startsWith("[\"exists\"")) {
-          outcome.existing().add(item);
+          outcome.existing().put(item, Long.valueOf(Reply.strings(line).get(1)));
         } else {
           outcome.failures().add(about(item, refused(Reply.strings(line))));
         }

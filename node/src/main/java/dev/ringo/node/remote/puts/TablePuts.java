@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 
 /**
- * Puts of items into a table. The last item with a key wins. A gateway that has not answered may
- * write its items at any later time, so another item for one of their keys is refused.
+ * Puts of items into a table. The last item with a key wins.
+ *
+ * <p>A stalled gateway may write the items that it was sent at any later time, even after the next
+ * import. So each write requires the version that its key was last seen with, at first none. A
+ * conflict tells the current version, even to a token that may not read, and the item is resent.
  */
 public final class TablePuts implements Puts {
 
@@ -34,35 +36,48 @@ public final class TablePuts implements Puts {
   /** The errors of a gateway of 0.3.0, which takes a batch for an attempt to create the table. */
   private static final Set<String> TAKEN_FOR_CREATION = Set.of("bad-parameter", "forbidden");
 
+  /**
+   * The number of conflicts after which an item is sent without a condition. Late writes cannot
+   * cause so many, so a program keeps changing the key, and would hold the import up.
+   */
+  private static final int MAX_CONFLICTS = 8;
+
+  /** An item, and what the replies have told about its key. */
+  private static final class Row {
+    private final Item item;
+
+    /** The last known version of the key; 0 for no value. */
+    private long version;
+
+    private int conflicts;
+
+    Row(Item item) {
+      this.item = item;
+    }
+
+    void onConflict(long current) {
+      version = current;
+      conflicts++;
+    }
+
+    Optional<Long> condition() {
+      return conflicts < MAX_CONFLICTS ? Optional.of(version) : Optional.empty();
+    }
+  }
+
   private final Cluster cluster;
   private final Name table;
   private final Stored stored;
-
-  private final UnaryOperator<Request> adjust;
-
-  /** The keys of the requests that have timed out. */
-  private final Set<ByteBuffer> unanswered = ConcurrentHashMap.newKeySet();
 
   /** If present, keys keep their values, and it gets their items. */
   private final Optional<Stored> existing;
 
   public TablePuts(Cluster cluster, Name table, Stored stored) {
-    this(cluster, table, stored, UnaryOperator.identity());
+    this(cluster, table, stored, Optional.empty());
   }
 
-  /** Lets a test shorten the timeout of each request. */
-  TablePuts(Cluster cluster, Name table, Stored stored, UnaryOperator<Request> adjust) {
-    this(cluster, table, stored, Optional.empty(), adjust);
-  }
-
-  TablePuts(
-      Cluster cluster,
-      Name table,
-      Stored stored,
-      Optional<Stored> existing,
-      UnaryOperator<Request> adjust) {
+  TablePuts(Cluster cluster, Name table, Stored stored, Optional<Stored> existing) {
     this.existing = existing;
-    this.adjust = adjust;
     this.cluster = cluster;
     this.table = table;
     this.stored = stored;
@@ -90,15 +105,21 @@ public final class TablePuts implements Puts {
   /** Sends only the last item of each key, so that a retry cannot bring an earlier value back. */
   @Override
   public void batch(List<Item> items) throws IOException {
-    Map<ByteBuffer, Item> pending = new LinkedHashMap<>();
+    Map<ByteBuffer, Row> pending = new LinkedHashMap<>();
     for (Item item : items) {
-      requireAnswered(item);
       pending.remove(item.keyBuffer());
-      pending.put(item.keyBuffer(), item);
+      pending.put(item.keyBuffer(), new Row(item));
     }
     Map<ByteBuffer, Item> kept = new ConcurrentHashMap<>();
     try {
-      Resumable.run(cluster, "a write to " + table, onProgress -> send(pending, kept, onProgress));
+      Resumable.run(
+          cluster,
+          "a write to " + table,
+          onProgress -> {
+            while (!pending.isEmpty()) {
+              send(pending, kept, onProgress);
+            }
+          });
     } finally {
       report(items.stream().filter(it -> !pending.containsKey(it.keyBuffer())).toList(), kept);
     }
@@ -111,23 +132,26 @@ public final class TablePuts implements Puts {
     }
   }
 
-  /** Sends items once, and removes the answered ones. Those that set no key go to {@code kept}. */
-  private void send(Map<ByteBuffer, Item> pending, Map<ByteBuffer, Item> kept, Runnable onProgress)
+  /**
+   * Sends items once, and removes those that are done. Those that set no key go to {@code kept}.
+   */
+  private void send(Map<ByteBuffer, Row> pending, Map<ByteBuffer, Item> kept, Runnable onProgress)
       throws IOException {
-    List<Item> items = List.copyOf(pending.values());
+    List<Row> rows = List.copyOf(pending.values());
+    List<Item> items = rows.stream().map(row -> row.item).toList();
     Pipeline.Results<Item> onStored =
         item -> {
           pending.remove(item.keyBuffer());
           onProgress.run();
         };
     Request request =
-        adjust
-            .apply(cluster.post(Paths.TABLES + table + "?batch"))
-            .with("Content-Type", BatchRequest.LINES);
+        cluster.post(Paths.TABLES + table + "?batch").with("Content-Type", BatchRequest.LINES);
     existing.ifPresent(any -> request.with("If-None-Match", "*"));
     BatchRequest.Outcome outcome;
     try {
-      outcome = BatchRequest.send(request, items, TablePuts::writeTtl);
+      outcome =
+          BatchRequest.send(
+              request, items, (item, line) -> writeFields(pending.get(item.keyBuffer()), line));
     } catch (CommandFailure e) {
       if (!TAKEN_FOR_CREATION.contains(e.code())) {
         throw e;
@@ -136,28 +160,35 @@ public final class TablePuts implements Puts {
         throw e.withHint(" (keys with a deadline need release 0.4.0 on all nodes)");
       }
       try (Pipeline<Item> puts = new Pipeline<>(Pipeline.SMALL_REQUESTS, onStored)) {
-        for (Item item : items) {
-          puts.submit(() -> put(item, kept));
+        for (Row row : rows) {
+          puts.submit(() -> put(row, kept));
         }
         puts.awaitAll();
       }
       return;
-    } finally {
-      noteIfUnanswered(request, items);
     }
     for (Item item : outcome.stored()) {
       onStored.add(item);
     }
-    for (Item item : outcome.existing()) {
-      kept.put(item.keyBuffer(), item);
-      onStored.add(item);
+    for (Map.Entry<Item, Long> conflict : outcome.existing().entrySet()) {
+      Item item = conflict.getKey();
+      if (existing.isPresent()) {
+        kept.put(item.keyBuffer(), item);
+        onStored.add(item);
+      } else {
+        pending.get(item.keyBuffer()).onConflict(conflict.getValue());
+      }
     }
     if (!outcome.failures().isEmpty()) {
       throw outcome.failures().get(0);
     }
   }
 
-  private static void writeTtl(Item item, JsonGenerator line) throws IOException {
+  private void writeFields(Row row, JsonGenerator line) throws IOException {
+    Item item = row.item;
+    if (existing.isEmpty() && row.condition().isPresent()) {
+      line.writeNumberField("if_version", row.condition().get());
+    }
     if (item.deadline().isPresent()) {
       line.writeStringField("deadline", item.deadline().get().toString());
     } else if (item.ttl() == TimeToLive.Rule.NONE) {
@@ -167,52 +198,40 @@ public final class TablePuts implements Puts {
 
   @Override
   public void single(Item item) throws IOException {
-    requireAnswered(item);
     Map<ByteBuffer, Item> kept = new HashMap<>();
-    report(List.of(put(item, kept)), kept);
+    report(List.of(put(new Row(item), kept)), kept);
   }
 
-  private void noteIfUnanswered(Request request, List<Item> items) {
-    if (request.isTimedOut()) {
-      items.forEach(it -> unanswered.add(it.keyBuffer()));
+  private Item put(Row row, Map<ByteBuffer, Item> kept) {
+    Item item = row.item;
+    try {
+      while (!cluster.retrying("a write to " + table, () -> tryPut(row))) {
+        if (existing.isPresent()) {
+          kept.put(item.keyBuffer(), item);
+          break;
+        }
+      }
+      return item;
+    } catch (CommandFailure e) {
+      throw e.withSubject(item.name());
     }
   }
 
-  private void requireAnswered(Item item) {
-    if (unanswered.contains(item.keyBuffer())) {
-      throw CommandFailure.failed(
-          item.name()
-              + ": a gateway that did not answer could replace it with an earlier row of its key."
-              + " Stop that node, or wait until it answers, and run the same command again");
-    }
-  }
-
-  private Item put(Item item, Map<ByteBuffer, Item> kept) {
+  /** Sends a row once, and returns whether its condition held. */
+  private boolean tryPut(Row row) {
+    Item item = row.item;
     Query ttl =
         item.ttl() == TimeToLive.Rule.NONE
             ? new Query().with("ttl", "none")
             : new Query().withAny("deadline", item.deadline());
-    String target = Paths.TABLES + table + "/" + Name.of(item.key()) + ttl;
-    try {
-      return cluster.retrying(
-          "a write to " + table,
-          () -> {
-            Request request = adjust.apply(cluster.request("PUT", target));
-            try {
-              if (existing.isEmpty()) {
-                request.set(item::send);
-              } else if (!request.setIf("If-None-Match", "*", item.value())) {
-                kept.put(item.keyBuffer(), item);
-                return item;
-              }
-              item.deadline().ifPresent(any -> request.requireTermsApplied());
-              return item;
-            } finally {
-              noteIfUnanswered(request, List.of(item));
-            }
-          });
-    } catch (CommandFailure e) {
-      throw e.withSubject(item.name());
+    Request request =
+        cluster.request("PUT", Paths.TABLES + table + "/" + Name.of(item.key()) + ttl);
+    row.condition().ifPresent(request::ifVersion);
+    if (!request.trySet(item::send)) {
+      row.onConflict(request.version());
+      return false;
     }
+    item.deadline().ifPresent(any -> request.requireTermsApplied());
+    return true;
   }
 }
