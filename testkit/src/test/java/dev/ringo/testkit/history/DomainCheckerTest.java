@@ -228,7 +228,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("nightly")
   void someHundredThousandOperationsAreCheckedInSeconds() {
     int keys = 1_000;
     int putsOfKey = 100;

@@ -29,16 +29,27 @@ final class ConditionalWritersTest {
 
   @Test
   void exactlyOneWriterWinsEachKey() {
-    List<SimulationReport> reports = worlds(100, Rules.PRODUCTION).toList();
+    assertOneWins(24);
+  }
+
+  @Test
+  @Tag("nightly")
+  void exactlyOneWriterWinsEachKeyInManyWorlds() {
+    assertOneWins(100);
+  }
+
+  private static void assertOneWins(int count) {
+    List<SimulationReport> reports = worlds(count, Rules.PRODUCTION).toList();
 
     assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
     assertThat(reports)
         .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUTS_WON) > 0)
         .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUT_CONFLICTS) > 0)
-        .hasSizeGreaterThan(50);
+        .hasSizeGreaterThan(count / 2);
   }
 
   @Test
+  @Tag("nightly")
   void twoWinIfAReadStaysValidAfterTheSeal() {
     assertTwoWin(
         new Rules() {

@@ -33,7 +33,17 @@ final class CountChangesTest {
 
   @Test
   void everyChunkReachesTheLastCountWithAllItsEntries() {
-    List<SimulationReport> reports = worlds(100, Rules.PRODUCTION).toList();
+    assertCountsAreReached(24);
+  }
+
+  @Test
+  @Tag("nightly")
+  void everyChunkReachesTheLastCountInManyWorlds() {
+    assertCountsAreReached(100);
+  }
+
+  private static void assertCountsAreReached(int count) {
+    List<SimulationReport> reports = worlds(count, Rules.PRODUCTION).toList();
     assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
     assertThat(reports)
         .filteredOn(report -> report.counters().of(Counter.CHANGES_OF_COUNTS) > 1)
@@ -41,6 +51,7 @@ final class CountChangesTest {
   }
 
   @Test
+  @Tag("nightly")
   void anOwnerThatTrustsItsOwnCountRemovesWantedReplicas() {
     assertViolates(
         new Rules() {

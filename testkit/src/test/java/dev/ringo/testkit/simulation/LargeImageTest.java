@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The metadata log with an image that is far larger than its entries and messages. */
@@ -56,6 +57,7 @@ final class LargeImageTest {
   }
 
   @Test
+  @Tag("system")
   void newVotersCatchUpUnderContinuingCommits() {
     // Enough domains for the snapshot to be encoded in the background.
     for (int i = 0; i < 600; i++) {

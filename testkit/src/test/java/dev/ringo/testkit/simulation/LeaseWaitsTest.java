@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -201,7 +202,17 @@ final class LeaseWaitsTest {
 
   @Test
   void noLeaseLacksAConfirmedChangeUnderRandomFaults() {
-    for (long seed = 1; seed <= 12; seed++) {
+    assertNoStaleLease(3);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noLeaseLacksAConfirmedChangeInManyWorlds() {
+    assertNoStaleLease(12);
+  }
+
+  private void assertNoStaleLease(int seeds) {
+    for (long seed = 1; seed <= seeds; seed++) {
       start(seed, 3);
       for (int step = 0; step < 150; step++) {
         world.nodes.forEach(this::takeLease);
@@ -212,7 +223,7 @@ final class LeaseWaitsTest {
       }
       assertThat(staleLeases).as("seed %d", seed).isEmpty();
     }
-    assertThat(confirmations).isGreaterThan(100);
+    assertThat(confirmations).isGreaterThan(100 * seeds / 12);
   }
 
   private MetadataNode any() {

@@ -12,8 +12,18 @@ import org.junit.jupiter.api.Test;
 final class LongPartitionsTest {
   @Test
   void mostChunksContinueFromOneReplicaAndNoneNeedsAnOperator() {
+    assertChunksContinue(24);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noChunkNeedsAnOperatorInManyWorlds() {
+    assertChunksContinue(100);
+  }
+
+  private static void assertChunksContinue(int seeds) {
     List<SimulationReport> reports =
-        LongStream.rangeClosed(1, 100)
+        LongStream.rangeClosed(1, seeds)
             .mapToObj(seed -> Simulation.runLongPartitions(seed, Rules.PRODUCTION, Trace.off()))
             .toList();
 
@@ -21,6 +31,6 @@ final class LongPartitionsTest {
     assertThat(reports).allMatch(report -> report.counters().of(Counter.ACCEPTED_LOSSES) == 0);
     assertThat(reports)
         .filteredOn(report -> report.counters().of(Counter.LONE_SURVIVORS) > 0)
-        .hasSizeGreaterThan(50);
+        .hasSizeGreaterThan(seeds / 2);
   }
 }

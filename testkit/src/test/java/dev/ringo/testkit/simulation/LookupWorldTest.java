@@ -61,6 +61,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void trustingCachedCoveragesInsteadOfThoseOfTheRepliesIsCaught() {
     assertCaught(
         COMPLETE,
@@ -73,6 +74,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void skippingUncoveredChunksIsCaught() {
     assertCaught(
         COMPLETE,
@@ -87,6 +89,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void takingEveryHitOfEveryReplyIsCaught() {
     assertCaught(
         "stay removed",
@@ -110,6 +113,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void trustingWhateverValueIsFoundIsCaught() {
     for (Mode trusting : Mode.values()) {
       assertCaught(
@@ -121,11 +125,13 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void refusingAnAnswerThatNoTailCanChangeIsCaught() {
     assertCaught("is certain", doubting((page, mode) -> page.mayBeIncomplete(Mode.ALL)));
   }
 
   @Test
+  @Tag("nightly")
   void concealingThatAReplyIsTruncatedIsCaught() {
     assertCaught(
         COMPLETE,
@@ -139,6 +145,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void reusingVersionsAfterARestartIsCaught() {
     assertCaught(
         COMPLETE,
@@ -151,6 +158,7 @@ final class LookupWorldTest {
   }
 
   @Test
+  @Tag("nightly")
   void keepingAPartlyWrittenIndexIsCaught() {
     assertCaught(
         COMPLETE,

@@ -25,7 +25,17 @@ final class MetadataScenarioTest {
 
   @Test
   void theLogHasOneHistoryAndAMajorityServes() {
-    assertThat(failures(100, MetadataNode::crash)).isEmpty();
+    assertOneHistory(20);
+  }
+
+  @Test
+  @Tag("nightly")
+  void theLogHasOneHistoryAndAMajorityServesInManyWorlds() {
+    assertOneHistory(100);
+  }
+
+  private static void assertOneHistory(int seeds) {
+    assertThat(failures(seeds, MetadataNode::crash)).isEmpty();
   }
 
   @Test
@@ -35,7 +45,17 @@ final class MetadataScenarioTest {
 
   @Test
   void noCopyOfADirectoryOverrulesOrDisplacesAnIntactMember() {
-    for (long seed = 1; seed <= 32; seed++) {
+    assertCopiesYield(12);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noCopyOverrulesOrDisplacesAnIntactMemberInManyWorlds() {
+    assertCopiesYield(32);
+  }
+
+  private static void assertCopiesYield(int seeds) {
+    for (long seed = 1; seed <= seeds; seed++) {
       assertThat(CopyScenario.run(seed, Trace.off())).as("seed %d", seed).isEmpty();
     }
   }

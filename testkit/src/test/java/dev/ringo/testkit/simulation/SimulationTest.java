@@ -49,6 +49,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(BrokenRules.class)
+  @Tag("nightly")
   void aBrokenRuleIsFound(BrokenRules rules) {
     long seed = firstBroken(rules).seed();
 
@@ -78,8 +79,18 @@ class SimulationTest {
 
   @Test
   void theNextChunkIsCreatedOnceWhateverFailsDuringTheRollover() {
+    assertRollovers(90);
+  }
+
+  @Test
+  @Tag("nightly")
+  void theNextChunkIsCreatedOnceInManyWorlds() {
+    assertRollovers(600);
+  }
+
+  private static void assertRollovers(int seeds) {
     assertThat(
-            LongStream.rangeClosed(1, 600)
+            LongStream.rangeClosed(1, seeds)
                 .parallel()
                 .mapToObj(
                     seed ->
@@ -130,6 +141,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(StorageFaults.Kind.class)
+  @Tag("nightly")
   void aStorageFaultLosesEntriesIfReplicasTrustTheirDisks(StorageFaults.Kind kind) {
     Rules trusting =
         new Rules() {
@@ -178,6 +190,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("nightly")
   void aFailureReportsHowToReproduceIt() {
     BrokenRules rules = BrokenRules.A_MAJORITY_COMMITS;
     SimulationReport broken = firstBroken(rules);

@@ -21,7 +21,17 @@ final class TableClientsTest {
 
   @Test
   void keysLeaveInTimeLocksExcludeAndIncrementsCountOnce() {
-    List<SimulationReport> reports = worlds(60, Rules.PRODUCTION).toList();
+    assertNoViolation(24);
+  }
+
+  @Test
+  @Tag("nightly")
+  void keysLocksAndIncrementsAreRightInManyWorlds() {
+    assertNoViolation(60);
+  }
+
+  private static void assertNoViolation(int count) {
+    List<SimulationReport> reports = worlds(count, Rules.PRODUCTION).toList();
 
     assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
     assertThat(reports)
@@ -30,11 +40,12 @@ final class TableClientsTest {
         .filteredOn(report -> report.counters().of(Counter.KEYS_EXPIRED) > 0)
         .filteredOn(report -> report.counters().of(Counter.LOCKS_TAKEN) > 1)
         .filteredOn(report -> report.counters().of(Counter.INCREMENTS_ACKNOWLEDGED) > 1)
-        .hasSizeGreaterThan(30);
+        .hasSizeGreaterThan(count / 2);
   }
 
   @ParameterizedTest
   @EnumSource(ExpiryBugs.class)
+  @Tag("nightly")
   void anInjectedBugIsFound(ExpiryBugs bug) {
     long seed =
         worlds(2_000, bug)
