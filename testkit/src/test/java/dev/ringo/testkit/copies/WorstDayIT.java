@@ -49,9 +49,19 @@ final class WorstDayIT {
     return LongStream.range(first, first + Long.getLong("ringo.test.seeds", 3));
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void aCommandThatSucceedsHasMadeATrueCopy(long seed, @TempDir Path directory) throws Throwable {
+  static LongStream laterSeeds() {
+    return seeds().skip(1);
+  }
+
+  @Test
+  void aCommandThatSucceedsHasMadeATrueCopy(@TempDir Path directory) throws Throwable {
+    play(seeds().findFirst().orElseThrow(), directory, WorstDay::play);
+  }
+
+  @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+  @MethodSource("laterSeeds")
+  @Tag("nightly")
+  void copiesAreTrueOnOtherDays(long seed, @TempDir Path directory) throws Throwable {
     play(seed, directory, WorstDay::play);
   }
 

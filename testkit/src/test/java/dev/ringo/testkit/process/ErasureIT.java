@@ -45,7 +45,6 @@ final class ErasureIT {
   private static final Form FORM = Form.byDefault(Form.PLAIN);
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final int KEYS = 20;
-  private static final int ROUNDS = 4;
   private static final int BLOB = 400_000;
   private static final String SECRET = "the secret of ";
   private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -57,6 +56,17 @@ final class ErasureIT {
 
   @Test
   void anErasedKeyLeavesNoTraceOnAnyNode() throws Exception {
+    eraseAndKill(1);
+  }
+
+  @Test
+  @Tag("nightly")
+  void anErasedKeyLeavesNoTraceWheneverANodeIsKilled() throws Exception {
+    eraseAndKill(4);
+  }
+
+  /** Kills a node before the erasure of the first round, and during those of the others. */
+  private void eraseAndKill(int rounds) throws Exception {
     NodeSpec spec =
         NodeSpec.SMALL
             .withData(directory)
@@ -65,7 +75,7 @@ final class ErasureIT {
       cluster.start(3, spec);
       GatewayClient client = GatewayClient.of(cluster, "people", history, AWAIT_TIMEOUT);
       client.create();
-      for (int round = 0; round < ROUNDS; round++) {
+      for (int round = 0; round < rounds; round++) {
         String person = "person-" + round + "@example.com";
         put(client, cluster.nodes(), person, round);
         Path before = proof(cluster.nodes().get(0), "");

@@ -66,14 +66,14 @@ final class MinorityIT {
   private String secondId;
 
   @Test
+  void theLastNodeReadsOnceTheOthersAreDead() throws Exception {
+    killAndRead(startAndFill());
+  }
+
+  @Test
+  @Tag("nightly")
   void theLastNodeReadsWhetherTheOthersAreSilentOrDeadAndAfterARestart() throws Exception {
-    List<ProcessNode> nodes =
-        harness.start(List.of(spec(), spec(), spec("ringo.http.s3.port=" + s3Port)));
-    List<ProcessNode> others = nodes.subList(0, 2);
-    survivor = nodes.get(2);
-    harness.awaitHealthy(LIMIT);
-    fillBucket();
-    fillDomainAndTable();
+    List<ProcessNode> others = startAndFill();
 
     others.forEach(ProcessNode::stop);
     assertThat(stale(get(LETTERS + "/last?single"))).as("a read in flight").isEqualTo("word");
@@ -84,9 +84,7 @@ final class MinorityIT {
     awaitStatus(LETTERS + "/unknown?single", 404);
     assertThat(get(LETTERS + "/twice?latest").headers().firstValue("Ringo-Stale")).isEmpty();
 
-    others.forEach(ProcessNode::kill);
-    assertThat(stale(get(LETTERS + "/last?single"))).isEqualTo("word");
-    assertServesAlone(false);
+    killAndRead(others);
 
     survivor.kill();
     NodeSpec again =
@@ -97,6 +95,23 @@ final class MinorityIT {
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(() -> assertServesAlone(true));
+  }
+
+  /** Returns the two nodes other than the survivor. */
+  private List<ProcessNode> startAndFill() throws Exception {
+    List<ProcessNode> nodes =
+        harness.start(List.of(spec(), spec(), spec("ringo.http.s3.port=" + s3Port)));
+    survivor = nodes.get(2);
+    harness.awaitHealthy(LIMIT);
+    fillBucket();
+    fillDomainAndTable();
+    return nodes.subList(0, 2);
+  }
+
+  private void killAndRead(List<ProcessNode> others) throws Exception {
+    others.forEach(ProcessNode::kill);
+    assertThat(stale(get(LETTERS + "/last?single"))).isEqualTo("word");
+    assertServesAlone(false);
   }
 
   private NodeSpec spec(String... more) {

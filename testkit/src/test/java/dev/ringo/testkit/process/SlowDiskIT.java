@@ -39,7 +39,17 @@ final class SlowDiskIT {
   private final AtomicInteger keys = new AtomicInteger();
 
   @Test
+  void requestsWaitNeitherForAHeldDiskNorForAPlannedStop() throws Exception {
+    holdADiskAndStopTheLeader(false);
+  }
+
+  @Test
+  @Tag("nightly")
   void requestsWaitNeitherForAHeldDiskNorForARestartOrJoin() throws Exception {
+    holdADiskAndStopTheLeader(true);
+  }
+
+  private void holdADiskAndStopTheLeader(boolean thenNodesJoin) throws Exception {
     DiskFaults disks = new DiskFaults(data);
     NodeSpec spec =
         disks
@@ -82,14 +92,16 @@ final class SlowDiskIT {
 
       ProcessNode leader = leaderOf(nodes);
       underLoad(slow, () -> assertThat(leader.terminate()).isZero());
-      underLoad(
-          slow,
-          () -> {
-            cluster.start(spec.withId(leader.id()));
-            cluster.start(spec);
-            cluster.awaitHealthy(LIMIT);
-            await().during(Duration.ofSeconds(1)).until(() -> isBalanced(slow));
-          });
+      if (thenNodesJoin) {
+        underLoad(
+            slow,
+            () -> {
+              cluster.start(spec.withId(leader.id()));
+              cluster.start(spec);
+              cluster.awaitHealthy(LIMIT);
+              await().during(Duration.ofSeconds(1)).until(() -> isBalanced(slow));
+            });
+      }
     }
   }
 
