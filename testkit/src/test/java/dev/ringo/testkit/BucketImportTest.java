@@ -344,6 +344,7 @@ final class BucketImportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"AES256", "aws:kms", ""})
+  @Tag("nightly")
   void contentWithoutAUsableDigestIsComparedWithASecondRead(String encryption) {
     ok("PUT", from + "/md5", "intact");
     ok("PUT", from + "/opaque", "intact", ImportHeaders.ETAG, "opaque");
@@ -368,6 +369,7 @@ final class BucketImportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"COMPOSITE", "FULL_OBJECT"})
+  @Tag("nightly")
   void aChecksumOfUnstatedTypeIsVerifiedAndGetsItsType(String type) {
     putInOnePart(
         from + "/k", "1", "x-amz-checksum-algorithm", "CRC32", "x-amz-checksum-type", type);
@@ -388,6 +390,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void anObjectCostsTheSourceOneRequestAndAnotherOnlyForItsTags() {
     ok("PUT", from + "/tagged", "x", "x-amz-tagging", "a=b");
     IntStream.range(0, 60).forEach(i -> ok("PUT", from + "/k" + i, "x"));
@@ -409,6 +412,7 @@ final class BucketImportTest {
 
   @ParameterizedTest
   @CsvSource({"MinIO, false", "MinIO, true", "other, false"})
+  @Tag("nightly")
   void aRerunAsksForNoObjectThatAListingDescribes(String server, boolean isVersioned)
       throws IOException {
     editHeaders = headers -> headers.set("Server", server);
@@ -451,6 +455,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void aListedNameThatIsNoXmlCostsOnlyARequest() {
     editHeaders = headers -> headers.set("Server", "MinIO");
     ok("PUT", from + "/k", "x", "x-amz-meta-odd", "1");
@@ -483,6 +488,7 @@ final class BucketImportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Size", "LastModified"})
+  @Tag("nightly")
   void anIncompleteEntryOfAListingIsNamed(String field) {
     ok("PUT", from + "/k", "x");
     rewrite = (uri, body) -> body.replaceAll("<" + field + ">[^<]*</" + field + ">", "");
@@ -490,6 +496,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void anObjectIsDownloadedOnce() {
     ok("PUT", from + "/whole", "content");
     putInOnePart(from + "/parts", "content");
@@ -544,6 +551,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void oddObjectsStopNeitherOtherKeysNorTheSettings() {
     ok("PUT", from + "/z/../../x", "x");
     ok("PUT", from + "?policy", POLICY.formatted(from));
@@ -565,6 +573,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void controlCharactersInKeysAndMetadataAreCopied() {
     ok("PUT", from + "/%01first", "x", "x-amz-meta-lines", "=?UTF-8?Q?a=0Ab?=");
     putInOnePart(from + "/%02%EF%BF%BFparts", "x", "x-amz-meta-padded", "=?UTF-8?Q?_a_?=");
@@ -589,6 +598,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void anOldVersionThatIsListedAsTheLatestKeepsItsPlace() {
     ok("PUT", from + "/k", "before versioning", ImportHeaders.MODIFIED, "1");
     ok("PUT", from + "?versioning", VERSIONING.formatted("Enabled"));
@@ -601,6 +611,7 @@ final class BucketImportTest {
   }
 
   @Test
+  @Tag("nightly")
   void metadataThatIsRemovedWithinASecondIsNoticed() {
     ok("PUT", from + "/k", "x", ImportHeaders.MODIFIED, "1", "x-amz-meta-a", "b");
     importExitsWith(0);
@@ -706,6 +717,7 @@ final class BucketImportTest {
     "?cors, <CORSConfiguration><CORSRule><AllowedOrigin>%s</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>",
     "?lifecycle, <LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>%s</Prefix><Expiration><Days>9</Days></Expiration></Rule></LifecycleConfiguration>"
   })
+  @Tag("nightly")
   void aChangedOrRemovedSettingIsReportedAndAppliedOnRequest(String query, String document) {
     ok("PUT", from + query, document.formatted("first"));
     importExitsWith(0);
@@ -731,6 +743,7 @@ final class BucketImportTest {
     "versioning, ?versioning, <ExcludeFolders>true</ExcludeFolders>",
     "lifecycle, ?lifecycle, <Rule><Expiration><Days>1</Days><ExpiredObjectAllVersions>true</ExpiredObjectAllVersions></Expiration></Rule>"
   })
+  @Tag("nightly")
   void anUnsupportedSettingFailsUnlessItIsSkipped(String name, String query, String content) {
     rewrite =
         (uri, body) ->

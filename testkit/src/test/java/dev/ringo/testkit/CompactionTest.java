@@ -205,6 +205,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLinkedCopyAndItsOriginalAreRepairedAndCompactedIndependently() throws IOException {
     Bucket original = create("original");
     Bucket kept = create("kept-copy");
@@ -238,6 +239,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void listingsSkipDeletedKeysAndAbortedUploads() {
     Bucket bucket = create("aged");
     MultipartUploads uploads = store.uploads(bucket);
@@ -342,6 +344,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void spaceReturnsWhileANodeIsMissingAndOnItAfterItsReturn() {
     Bucket bucket = create("missing");
     ringo("quota", "missing", "--size", "1GB");
@@ -375,6 +378,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLedgerThatCannotBeSavedIsReportedAndStopsNoCompaction() throws IOException {
     Bucket bucket = create("unsaved");
     Path ledger = ledgerOf(bucket, 0);
@@ -405,6 +409,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeThatKeepsRefusingIsNamedByTheJob() {
     Bucket bucket = create("scanned");
     put(bucket, "dead", BLOB_BYTES);
@@ -473,6 +478,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void backupsOfACompactedBucketAreRestoredAndPruned(@TempDir Path target) throws IOException {
     Bucket bucket = create("saved");
     put(bucket, "kept", 10);
@@ -492,6 +498,7 @@ final class CompactionTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRestoredQuotaHoldsOnAllNodesUntilADeletion(@TempDir Path target) {
     put(create("limited"), "key", 60_000);
     ringo("quota", "limited", "--size", "50kB");

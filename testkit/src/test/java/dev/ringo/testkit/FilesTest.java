@@ -226,6 +226,7 @@ final class FilesTest {
     "create rerun-bucket --unversioned, rerun-bucket, --skip-links",
     "table create rerun-table, rerun-table, --skip-links"
   })
+  @Tag("nightly")
   void aRepeatedImportOfADirectoryCostsAListing(String create, String name, String option)
       throws IOException {
     ringo((Object[]) create.split(" ", -1));
@@ -260,6 +261,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aFewFilesAreNotComparedByTheListingOfALargeDomain() throws IOException {
     Path in = write("a", 10, 1).getParent();
     ringo("create", "larger");
@@ -273,6 +275,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRepeatedExportOfABucketListsItOnceAndGetsOnlyWhatIsMissing() throws IOException {
     String bucket = "listed-once";
     Path out = directory.resolve("out");
@@ -300,6 +303,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void anExportRequestsEachLargeVersionThatItNeeds() throws IOException {
     String bucket = "large-versions";
     String large = "x".repeat((1 << 20) - 1);
@@ -344,6 +348,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRepeatedExportOfAllVersionsGetsOnlyTheMissingOnesUnderTheirNames() throws IOException {
     String bucket = "missing-versions";
     Path all = directory.resolve("all");
@@ -373,6 +378,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRepeatedExportOfAnUnchangedTableGetsNoValue() throws IOException {
     Path file = directory.resolve("rows.jsonl");
     ringo("table", "create", "unchanged", "--partitions=4");
@@ -466,6 +472,7 @@ final class FilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRepeatedExportFromACursorGetsOnlyWhatIsMissing() throws IOException {
     String bucket = "from-cursor";
     Path out = directory.resolve("out");
@@ -492,6 +499,7 @@ final class FilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"span", "span.jsonl"})
+  @Tag("nightly")
   void aRepeatedExportOfATimeSpanWritesNothing(String name) {
     ringo("create", name);
     ringo("put", name, "old", "1", "--time=2020-01-01T00:00:00Z");
@@ -532,6 +540,7 @@ final class FilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"status", "ls", "ls d", "get d k", "put d k v", "create d", "rm d k"})
+  @Tag("nightly")
   void theS3PortIsRecognized(String command) {
     URI s3 = URI.create("http://127.0.0.1:" + S3_PORT);
     exitsAt(s3, ExitCode.USAGE, (Object[]) command.split(" ", -1));

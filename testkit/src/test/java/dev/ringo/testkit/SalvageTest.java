@@ -482,6 +482,7 @@ final class SalvageTest {
   }
 
   @Test
+  @Tag("nightly")
   void aCompactedVersionThatTheDirectoryHasOverwrittenIsNoConflict() throws IOException {
     start(1, "ringo.compaction.delay=2s", "ringo.compaction.seal-garbage=250000");
     upload("later");
@@ -508,6 +509,7 @@ final class SalvageTest {
   }
 
   @Test
+  @Tag("nightly")
   void aReplacedAndCompactedPartIsNoConflict() throws IOException {
     start(1, "ringo.compaction.delay=2s", "ringo.compaction.seal-garbage=250000");
     MultipartUploads uploads = store().uploads(bucket());
@@ -671,6 +673,7 @@ final class SalvageTest {
   }
 
   @Test
+  @Tag("nightly")
   void aQuarantinedReplicaIsImportedFromARunningNodeUntilItsChunkExpires() throws IOException {
     start(1);
     put("key", "1");

@@ -75,6 +75,7 @@ final class ApplicationsIT {
   }
 
   @Test
+  @Tag("nightly")
   void anApplicationKeepsItsEntitiesItsSingletonAndItsJournal() {
     Config settings = joiningWith("akka.remote.artery.advanced.test-mode = on");
     try (Shop first = new Shop(settings);
@@ -127,6 +128,7 @@ final class ApplicationsIT {
     "akka.cluster.roles, [backend], ringo.application-role",
     "akka.cluster.seed-nodes, [\"akka://shop@127.0.0.1:1\"], Name this actor system 'shop'",
   })
+  @Tag("nightly")
   void aSettingThatCannotWorkFailsTheStart(String key, String value, String remedy) {
     Config config = Shop.configOf(joiningWith(key + " = " + value));
     assertThatThrownBy(() -> ActorSystem.create(Behaviors.empty(), "ringo", config))
@@ -135,6 +137,7 @@ final class ApplicationsIT {
   }
 
   @Test
+  @Tag("nightly")
   void aConnectionThatCannotWorkSaysWhy() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RingoClient.connect("http://127.0.0.1:15000"))
@@ -148,6 +151,7 @@ final class ApplicationsIT {
   }
 
   @Test
+  @Tag("nightly")
   void closingAConnectionEndsItsStreamsWithAResult() {
     RingoConnection own = RingoClient.connect(cluster.seeds());
     Domain<String, String> streams = domain(own, "closed");
@@ -173,6 +177,7 @@ final class ApplicationsIT {
   }
 
   @Test
+  @Tag("nightly")
   void aClientStreamsAValueOf100Megabytes(@TempDir Path directory) throws IOException {
     byte[] bytes = new byte[100_000_000];
     new Random(1).nextBytes(bytes);

@@ -298,6 +298,7 @@ final class LocalReadsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aScanByTimeFindsItsEntriesInAllChunks() {
     await(client().create(domain, CreateOptions.within(TIMEOUT)));
     List<byte[]> values = new ArrayList<>();
@@ -336,6 +337,7 @@ final class LocalReadsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLateLocalGetIsAnsweredByOtherReplicas() {
     asked = HEDGING;
     fill();
@@ -438,6 +440,7 @@ final class LocalReadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, HEDGING})
+  @Tag("nightly")
   void everyRangeHasTheBytesOfItsObject(int node) {
     asked = node;
     byte[] single = putObject("single", 2_500_001);
@@ -455,6 +458,7 @@ final class LocalReadsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/mon/s3/%s/k", "/mon/data/%s/k?single", "/mon/data/%s/k"})
+  @Tag("nightly")
   void aDownloadReadsItsFileAMebibyteAtATime(String path) throws IOException {
     String content = new String(putObject("k", 3_000_000), ISO_8859_1);
     String file = fileWith("k").toString();
@@ -475,6 +479,7 @@ final class LocalReadsTest {
   }
 
   @Test
+  @Tag("nightly")
   void theLeaseOutlastsAPauseBetweenRequests() {
     Awaitility.await()
         .atMost(TIMEOUT)
@@ -523,6 +528,7 @@ final class LocalReadsTest {
   }
 
   @Test
+  @Tag("nightly")
   void slowAndAbortedDownloadsKeepNoFileAndLeakNoBuffer() throws IOException {
     byte[] single = putObject("single", HUGE_BYTES);
     byte[] parts = putInParts("parts", HUGE_BYTES / 2, HUGE_BYTES / 2);

@@ -412,6 +412,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void twoMirrorsStoreEachEntryOnceAndInOrderAcrossAFailover() throws Exception {
     await(source.client(0).create(domain, CreateOptions.within(TIMEOUT)));
     AtomicBoolean isWriting = new AtomicBoolean(true);
@@ -632,6 +633,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void anObjectExpiresWithItsSourceAlsoIfItsDeletionWasNeverMirrored() {
     write("PUT", "", "");
     put("deleted", "x");
@@ -648,6 +650,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void whatHasExpiredAtTheSourceDoesSoBeforeObjectLockArrives() {
     write("PUT", "", "");
     put("expired", "x");
@@ -690,6 +693,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void aStandbyKeepsWhatItsSourceKeepsAndCopiesItOnce() {
     write("PUT", "", "");
     changeSource(PolicyChange.hold(KEY, true), PolicyChange.retentionTime(Duration.ofSeconds(1)));
@@ -746,6 +750,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLargeValueThatBeginsAChunkOfTheSourceIsStoredOnce() {
     String marker = UUID.randomUUID().toString();
     write("PUT", "", "");
@@ -765,6 +770,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void largeValuesKeepTheirOrderAlsoAfterOneThatTheStandbyOmits() {
     write("PUT", "", "");
     catchUp();
@@ -783,6 +789,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRerunWithNothingToDoMovesNoValue(@TempDir Path directory) throws IOException {
     write("PUT", "", "");
     String plain = name + "-d";
@@ -818,6 +825,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRerunOfARestoreRepairsWhatTheGatewayCannotRead(@TempDir Path directory) throws IOException {
     write("PUT", "", "");
     String value = name + LARGE;
@@ -910,6 +918,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void theLagGrowsWithoutAMirrorAndNoLifecycleRuleRuns() throws Exception {
     write("PUT", "", "");
     write("PUT", "?versioning", VERSIONING);
@@ -1027,6 +1036,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void deletionsAndErasuresDoNotWaitForACopyThatIsStuck() {
     write("PUT", "", "");
     put("deleted", "x");
@@ -1092,6 +1102,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("nightly")
   void aCheckSearchesTheHistoryOfAKeyOnceForAllItsVersions() {
     write("PUT", "", "");
     Services services = Services.of(source.system(0));
