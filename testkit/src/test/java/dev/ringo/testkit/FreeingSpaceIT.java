@@ -255,6 +255,7 @@ final class FreeingSpaceIT {
   }
 
   @Test
+  @Tag("nightly")
   void nativeErasureAndExpiryFreeInodes() throws Exception {
     DomainName name = DomainName.of("native-inodes");
     succeeds(client().domain("native-inodes").create());
@@ -283,6 +284,7 @@ final class FreeingSpaceIT {
   }
 
   @Test
+  @Tag("nightly")
   void chunksThatAreMostlyLiveAreRewrittenInTheReserve() {
     Bucket bucket = create("inline");
     int count = fill(bucket, INLINE);
@@ -335,6 +337,7 @@ final class FreeingSpaceIT {
   }
 
   @Test
+  @Tag("nightly")
   void everyKindOfDeletionWorks() {
     Bucket versioned = join(store().buckets().setVersioning(create("locked"), true));
     Bucket locked = join(store().locks().configure(versioned, Optional.empty()));

@@ -45,6 +45,7 @@ final class MemberRemovalIT {
   }
 
   @Test
+  @Tag("nightly")
   void aLeavingNodeHandsOverTheOnlyReplica() {
     try (RingoCluster cluster = RingoCluster.startOnDisk(2)) {
       int holder = storeOnce(cluster);
@@ -87,6 +88,7 @@ final class MemberRemovalIT {
   }
 
   @Test
+  @Tag("nightly")
   void anApplicationWithoutReplicasLeaves() {
     try (RingoCluster cluster = RingoCluster.start(1);
         ApplicationMember application = ApplicationMember.join(cluster.joining())) {

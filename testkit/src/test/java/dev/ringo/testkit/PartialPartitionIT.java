@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores that do not reach each other, while an application reaches all of them. */
-@Tag("system")
+@Tag("nightly")
 final class PartialPartitionIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);

@@ -90,6 +90,7 @@ final class VotersIT {
   }
 
   @Test
+  @Tag("nightly")
   void anOnlyVoterThatLostItsVotesContinuesWhenAnOperatorSaysSo() throws IOException {
     try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
       writeAndRead(cluster.node(0));
@@ -106,6 +107,7 @@ final class VotersIT {
   }
 
   @Test
+  @Tag("nightly")
   void aFirstNodeThatIsRestoredFromItsTimeAloneYieldsToTheMajority(@TempDir Path old)
       throws IOException {
     try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
@@ -148,6 +150,7 @@ final class VotersIT {
   }
 
   @Test
+  @Tag("nightly")
   void aRebootWithUnsyncedWritesIsRecordedAndNeedsNoOperator() throws IOException {
     try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
       writeAndRead(cluster.node(0));

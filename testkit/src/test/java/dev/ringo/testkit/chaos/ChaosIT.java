@@ -40,6 +40,7 @@ final class ChaosIT {
   }
 
   @Test
+  @Tag("nightly")
   void nothingIsLostWhenAllNodesLosePowerUnderLoad(@TempDir Path data) throws IOException {
     LoopDisks.whyUnsupported(data).ifPresent(Assumptions::abort);
     String report =

@@ -34,7 +34,7 @@ final class DamageIT {
   private Path scratch;
 
   @Test
-  @Tag("system")
+  @Tag("nightly")
   void badSectorsCostASingleNodeOnlyWhatTheyHeld() throws Exception {
     run(1, "(?!VOTES|TLS|TABLE).*:EIO|DATA:ZEROED_SECTOR");
   }

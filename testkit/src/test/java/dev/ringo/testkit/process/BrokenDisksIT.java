@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data disks of a cluster of three break, and are repaired or replaced, under load. */
-@Tag("system")
+@Tag("nightly")
 final class BrokenDisksIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -125,7 +125,6 @@ final class BrokenDisksIT {
   }
 
   @Test
-  @Tag("nightly")
   void aNodeWithItsLogOnTheBrokenDiskStaysOutUntilItHasAnother() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "broken-log")), false);
 
@@ -144,7 +143,6 @@ final class BrokenDisksIT {
   }
 
   @Test
-  @Tag("nightly")
   void aStoreIsRetiredWhileItsDiskCannotBeReadOrItsJournalCannotBeOpened() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "unreadable-disk")), true);
     faults.failUncachedReads(data(0));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node names the cause of an operator's mistake. */
-@Tag("system")
+@Tag("nightly")
 final class DiagnosticsIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -82,7 +82,6 @@ final class DiagnosticsIT {
   }
 
   @Test
-  @Tag("nightly")
   void theZoneOptionShowsInTheRingAndInAWarning() throws Exception {
     int[] ports = FreePorts.choose(2);
     List<String> start =
@@ -119,7 +118,6 @@ final class DiagnosticsIT {
   }
 
   @Test
-  @Tag("nightly")
   void healthNamesALackOfFileDescriptors() throws IOException {
     assertThat(health()).doesNotContain("descriptors");
     String usual = prlimit("--nofile", "--output=SOFT", "--noheadings");

@@ -92,6 +92,7 @@ final class DirectoriesIT {
   }
 
   @Test
+  @Tag("nightly")
   void dataFilesCanBeReadAndVerifiedOffline() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "directories"))) {

@@ -87,6 +87,7 @@ final class DiskFullIT {
 
   /** The disk is a 200 MiB in-memory file system, filled by an unrelated file. */
   @Test
+  @Tag("nightly")
   void aNodeWithAFullDiskStartsReadOnlyAndAcceptsWritesOnceSpaceIsFreed() throws Exception {
     String directory = data.toString();
     assumeTrue(
@@ -201,6 +202,7 @@ final class DiskFullIT {
 
   /** The first node attracts all replicas, and has space for small values only. */
   @Test
+  @Tag("nightly")
   void largeValuesGoToAnotherNodeIfTheyNoLongerFit(@TempDir Path spacious) throws Exception {
     String directory = data.toString();
     assumeTrue(

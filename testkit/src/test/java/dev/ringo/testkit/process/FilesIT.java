@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The test uses some hundred files of this machine, or with {@code -Dringo.files=all} its whole
  * documentation and all of its JDKs.
  */
-@Tag("system")
+@Tag("nightly")
 final class FilesIT {
 
   private static final List<Path> ROOTS =

@@ -130,6 +130,7 @@ final class LostNodesIT {
   }
 
   @Test
+  @Tag("nightly")
   void anApplicationWithoutReplicasKnowsTheMissingNodesAndForgetsThem() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "application"))) {
       List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);

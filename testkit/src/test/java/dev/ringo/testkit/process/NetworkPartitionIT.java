@@ -174,6 +174,7 @@ final class NetworkPartitionIT {
    * Two replicas of each chunk are isolated: first while the third is out of sync, then in sync.
    */
   @Test
+  @Tag("nightly")
   void domainsContinueOnlyFromAnInSyncReplicaAndKeepTheirOrder(@TempDir Path data)
       throws Exception {
     ExecutorService clients = Executors.newCachedThreadPool();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * A small node that gets several times the data that it can hold. It refuses the excess, keeps all
  * acknowledged values, and continues to serve.
  */
-@Tag("system")
+@Tag("nightly")
 final class OverloadIT {
 
   private static final int CONNECTIONS = 64;

@@ -100,6 +100,7 @@ final class PowerCutIT {
   }
 
   @Test
+  @Tag("nightly")
   void aSingleNodeServesAgain() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-1"))) {
       cutPower(cluster, 1, () -> {});

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Damage in the files of all replicas but one. */
-@Tag("system")
+@Tag("nightly")
 final class RepairIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A backup of three nodes under load, which is killed and repeated. After the loss of these nodes,
  * it is restored into other clusters, where a proof from the lost nodes is still valid.
  */
-@Tag("system")
+@Tag("nightly")
 @Tag(Form.TAG)
 final class BackupIT {
 

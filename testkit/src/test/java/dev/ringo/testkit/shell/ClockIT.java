@@ -132,6 +132,7 @@ final class ClockIT {
   }
 
   @Test
+  @Tag("nightly")
   void retriesAreDeduplicatedAndNewPutsAcceptedAcrossClockSteps() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(0);
@@ -271,6 +272,7 @@ final class ClockIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeThatIsAYearAheadTakesTheTimeOfTheMajority() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(YEAR);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Strangers and the holder of one token attack a node with a heap of 256 MB in all known ways at
  * once. Another token's client, the administrator and the probes never retry, and never fail.
  */
-@Tag("system")
+@Tag("nightly")
 final class AttackIT {
 
   private static final String ADMIN = "s".repeat(32);
