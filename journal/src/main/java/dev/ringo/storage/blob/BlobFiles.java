@@ -100,6 +100,9 @@ public final class BlobFiles {
   /** The files of recent puts that no entry has asked for, oldest first; guarded by this. */
   private final Set<Path> unclaimed = new LinkedHashSet<>();
 
+  /** Guarded by this. Whatever renews the time of a blob's file also removes the blob here. */
+  private final SuspectedOrphans suspects = new SuspectedOrphans();
+
   /** The entry of a put whose outcome is unknown. */
   private record UncertainPut(DomainName domain, Frame entry) {}
 
@@ -150,6 +153,7 @@ public final class BlobFiles {
   }
 
   private synchronized void markSynced(Path file) {
+    suspects.remove(file);
     synced.remove(file);
     synced.add(file);
     if (synced.size() > MAX_SYNCED) {
@@ -158,6 +162,7 @@ public final class BlobFiles {
   }
 
   private synchronized boolean forgetSynced(Path file) {
+    suspects.remove(file);
     return synced.remove(file);
   }
 
@@ -294,6 +299,7 @@ public final class BlobFiles {
 
   /** Touches a file so that it is not deleted as an orphan. Returns whether it exists. */
   private synchronized boolean touch(Path file) throws IOException {
+    suspects.remove(file);
     boolean exists = Files.exists(file);
     if (exists) {
       Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
@@ -512,11 +518,26 @@ public final class BlobFiles {
     }
   }
 
-  /** Deletes a file whose time is before {@code cutoff}; returns whether it did. */
+  /** Records that a search has found no entry for a blob: see {@link SuspectedOrphans}. */
+  public synchronized void suspectOrphan(ChunkId chunk, String name, Instant now) {
+    suspects.add(fileOf(chunk, name), now);
+  }
+
+  synchronized void expireSuspects(Instant now) {
+    suspects.expire(now);
+  }
+
+  /** Returns a time after which a file has not been used under this name. */
+  synchronized Instant lastUse(Path file) throws IOException {
+    Instant modified = Files.getLastModifiedTime(file).toInstant();
+    Optional<Instant> unusedSince = suspects.unusedSince(file).filter(modified::isAfter);
+    // Only the time of a file with one name shows that a pull is writing into it.
+    return unusedSince.isPresent() && access.isShared(file) ? unusedSince.get() : modified;
+  }
+
+  /** Deletes a file whose {@link #lastUse} is before {@code cutoff}; returns whether it did. */
   public synchronized boolean deleteIfOlder(Path file, Instant cutoff) throws IOException {
-    return Files.exists(file)
-        && Files.getLastModifiedTime(file).toInstant().isBefore(cutoff)
-        && Files.deleteIfExists(file);
+    return Files.exists(file) && lastUse(file).isBefore(cutoff) && Files.deleteIfExists(file);
   }
 
   /**
@@ -636,7 +657,7 @@ public final class BlobFiles {
     }
   }
 
-  private static Path wholeOf(Path file) {
+  static Path wholeOf(Path file) {
     return file.resolveSibling(OrphanBlobCleaner.nameIn(file));
   }
 

@@ -60,6 +60,7 @@ public final class OrphanBlobCleaner {
   public List<Path> findDue(BlobFiles files, Instant now) throws IOException {
     deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
     files.forgetDeletedSpools();
+    files.expireSuspects(now);
     List<Path> due = new ArrayList<>();
     List<Path> directories = files.chunkDirectories();
     lastCompared.keySet().retainAll(Set.copyOf(directories));
@@ -78,7 +79,8 @@ public final class OrphanBlobCleaner {
       if (hasTurn) {
         last = directory;
       }
-      if ((hasTurn || isRequested || unchecked.contains(directory)) && isDue(directory, now)) {
+      if ((hasTurn || isRequested || unchecked.contains(directory))
+          && isDue(files, directory, now)) {
         due.add(directory);
       }
     }
@@ -91,11 +93,11 @@ public final class OrphanBlobCleaner {
   }
 
   /** Whether a file has become old since the last comparison. */
-  private boolean isDue(Path directory, Instant now) {
+  private boolean isDue(BlobFiles files, Path directory, Instant now) {
     Instant before = lastCompared.getOrDefault(directory, Instant.MIN);
     try {
       for (Path file : BlobFiles.blobsIn(directory)) {
-        Instant due = lastUse(file).plus(GRACE_PERIOD);
+        Instant due = lastUse(files, file).plus(GRACE_PERIOD);
         if (!due.isAfter(now) && due.isAfter(before)) {
           return true;
         }
@@ -126,9 +128,9 @@ public final class OrphanBlobCleaner {
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
 
-  private static Instant lastUse(Path file) throws IOException {
+  private static Instant lastUse(BlobFiles files, Path file) throws IOException {
     try {
-      return Files.getLastModifiedTime(file).toInstant();
+      return files.lastUse(file);
     } catch (NoSuchFileException e) {
       return Instant.MAX.minus(GRACE_PERIOD);
     }

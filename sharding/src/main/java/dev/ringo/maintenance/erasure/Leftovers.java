@@ -128,7 +128,10 @@ final class Leftovers {
     return byFile.containsKey(directory);
   }
 
-  /** Returns the leftovers that still exist, and makes later passes search their chunks. */
+  /**
+   * Returns the leftovers that still exist. Makes later passes search their chunks, and the orphan
+   * cleaner look at their blobs within its grace period.
+   */
   List<Leftover> remaining() throws IOException {
     List<Leftover> remaining = new ArrayList<>();
     for (Leftover leftover : byFile.values()) {
@@ -137,6 +140,9 @@ final class Leftovers {
           ? files.hasAnyFile(leftover.chunk(), name)
           : Files.exists(leftover.file())) {
         files.unchecked().add(leftover.chunk());
+        if (BlobRef.isName(name)) {
+          files.suspectOrphan(leftover.chunk(), name, Instant.now());
+        }
         remaining.add(leftover);
       }
     }
