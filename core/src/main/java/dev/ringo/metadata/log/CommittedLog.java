@@ -42,6 +42,7 @@ final class CommittedLog {
   private PSortedMap<Long, Retained> retained = TreePMap.empty();
 
   private long retainedBytes;
+  private ChecksumHistory checksums = ChecksumHistory.EMPTY;
   private MetadataSnapshot current = MetadataSnapshot.NONE;
 
   CommittedLog(LogSettings settings) {
@@ -66,6 +67,7 @@ final class CommittedLog {
     current = other.current;
     retained = other.retained;
     retainedBytes = other.retainedBytes;
+    checksums = other.checksums;
   }
 
   Applied append(byte[] bytes) {
@@ -80,6 +82,7 @@ final class CommittedLog {
       image = changed.orElse(image);
     }
     current = current.after(entry, position, image);
+    checksums = checksums.plus(before);
     retained = retained.plus(before.offset(), new Retained(before, bytes));
     retainedBytes += bytes.length + ENTRY_OVERHEAD;
     while (retained.size() > settings.snapshotInterval() && retainedBytes > image.bytes() / 4) {
@@ -93,6 +96,7 @@ final class CommittedLog {
     current = snapshot;
     retained = TreePMap.empty();
     retainedBytes = 0;
+    checksums = ChecksumHistory.EMPTY;
   }
 
   /** Whether a position is in this log, and all entries after it are retained. */
@@ -119,7 +123,8 @@ final class CommittedLog {
 
   /** Compares this log with another, at any distance. Only a longer one can be unknown. */
   Lineage.Match compare(Lineage other) {
-    return other.end().offset() <= current.position().offset() && lacks(other.end())
+    MetadataPosition end = other.end();
+    return end.offset() <= current.position().offset() && (lacks(end) || checksums.contradicts(end))
         ? Lineage.Match.DIVERGED
         : current.lineage().compare(other);
   }

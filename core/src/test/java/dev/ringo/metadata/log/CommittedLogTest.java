@@ -14,6 +14,7 @@ import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,42 @@ final class CommittedLogTest {
     appendBeyondRetention();
 
     assertThat(log.compare(other.current().lineage())).isEqualTo(DIVERGED);
+  }
+
+  @Test
+  void aLeaderThatIsRestoredWithinItsTermOvertakesTheMemberThatWentFurther() {
+    log.append(MetadataEntry.CODEC.encode(MetadataEntry.firstOf(1, 1)));
+    appendBeyondRetention();
+    other.adopt(log);
+    Lineage beforeFork = other.current().lineage();
+    other.append(MetadataEntry.CODEC.encode(new MetadataEntry(1, new RequestId(2, 1), List.of())));
+
+    for (int i = 0; i < ChecksumHistory.CAPACITY; i++) {
+      append(log);
+    }
+    CommittedLog voter = new CommittedLog(LogSettings.DEFAULT);
+    voter.adopt(log);
+
+    assertThat(voter.compare(other.current().lineage())).isEqualTo(DIVERGED);
+    assertThat(voter.compare(beforeFork)).isEqualTo(CONSISTENT);
+  }
+
+  @Test
+  void noEarlierPositionOfALogIsTakenForAnotherHistory() {
+    log.append(MetadataEntry.CODEC.encode(MetadataEntry.firstOf(1, 1)));
+    List<Lineage> earlier = new ArrayList<>();
+    for (int i = 0; i < 2_000; i++) {
+      earlier.add(log.current().lineage());
+      append(log);
+      if (i == 300) {
+        other.adopt(log);
+      }
+    }
+    other.reset(log.current());
+    append(other);
+
+    assertThat(earlier).map(log::compare).containsOnly(CONSISTENT);
+    assertThat(earlier).map(other::compare).containsOnly(CONSISTENT);
   }
 
   @Test
