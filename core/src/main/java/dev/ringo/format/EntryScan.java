@@ -133,6 +133,15 @@ public final class EntryScan {
    * TableTerms}, it is their nonce.
    */
   public int contentHash() {
+    return contentHashWith(metadata);
+  }
+
+  /** Returns the {@link #contentHash} that the entry would have with another metadata frame. */
+  public int contentHashWith(Optional<Frame> otherMetadata) {
+    return contentHashWith(otherMetadata.orElse(null));
+  }
+
+  private int contentHashWith(Frame fields) {
     if (terms != null) {
       return TableTerms.of(terms).nonce();
     }
@@ -140,8 +149,8 @@ public final class EntryScan {
         blobRef()
             .map(blob -> Frame.contentHash(frame.keyCrc(), blob.crc()))
             .orElseGet(frame::contentHash);
-    boolean hasFields = metadata != null && metadata.valueLength() > "{}".length();
-    return hasFields ? 31 * hash + metadata.valueCrc() : hash;
+    boolean hasFields = fields != null && fields.valueLength() > "{}".length();
+    return hasFields ? 31 * hash + fields.valueCrc() : hash;
   }
 
   /**

@@ -36,6 +36,11 @@ public final class Appender {
       return PutStatus.FULL;
     }
 
+    /** Returns the content hashes that another attempt of an entry's put may have. */
+    default List<Integer> equivalentContentHashes(EntryScan entry) {
+      return List.of();
+    }
+
     /** Counts appended bytes, including those of large values. */
     void onAppended(long bytes);
 
@@ -144,6 +149,13 @@ public final class Appender {
     this.chunk = chunk;
   }
 
+  /** An entry that was put with an idempotency key. */
+  private record KeyUse(DeduplicationWindow.Known entry, boolean isInEarlierChunk) {
+    boolean has(int contentHash) {
+      return entry.contentHash() == contentHash;
+    }
+  }
+
   private static final class Item extends WrittenEntry {
     final Optional<IdempotencyKey> key;
     final int keyCrc;
@@ -182,9 +194,15 @@ public final class Appender {
       return status == PutStatus.STORED && index == 0 && !isOmitted;
     }
 
-    /** Whether this entry equals {@code first}, which was put with the same idempotency key. */
-    boolean isDuplicateOf(DeduplicationWindow.Known first) {
-      return first.contentHash() == contentHash;
+    /** Makes this a repetition of an earlier put, which is not stored again. */
+    void repeat(KeyUse first) {
+      storedAs = first.entry().id();
+      if (first.isInEarlierChunk()) {
+        isOmitted = true;
+        earlierChunk = first.entry().index();
+      } else {
+        index = first.entry().index();
+      }
     }
   }
 
@@ -244,7 +262,7 @@ public final class Appender {
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
       item.skipsEarlierKeys = skipsEarlierKeys;
-      classify(item, item.admission, now);
+      classify(item, entries, now);
       if (item.needsAppend() && item.id.seconds() <= refusedUpTo) {
         item.status = PutStatus.FORGOTTEN;
         horizon = Math.max(horizon, refusedUpTo);
@@ -330,26 +348,20 @@ public final class Appender {
   }
 
   /** Decides whether to append, skip or refuse an entry. */
-  private void classify(Item item, PutStatus admission, long now) {
+  private void classify(Item item, byte[] batch, long now) {
     DeduplicationWindow entries = chunk.deduplicationWindow();
-    Optional<DeduplicationWindow.Known> withKey =
-        item.key.flatMap(key -> entries.withKey(key, item.contentHash, now));
-    Optional<DeduplicationWindow.Known> before = item.key.flatMap(key -> earlier(key, item, now));
+    PutStatus admission = item.admission;
+    Optional<KeyUse> use = item.key.flatMap(key -> findUse(key, item.contentHash, now));
     long index = entries.indexOf(item.id, item.contentHash);
     if (index > 0 && !item.restoresErased) {
       item.index = index;
     } else if (item.id.seconds() <= item.erasedUpTo) {
       // A writer whose clock is slow put the entry after the erasure.
       item.status = PutStatus.FORGOTTEN;
-    } else if (withKey.filter(item::isDuplicateOf).isPresent()) {
-      item.index = withKey.get().index();
-      item.storedAs = withKey.get().id();
-    } else if (before.filter(item::isDuplicateOf).isPresent()) {
-      item.isOmitted = true;
-      item.storedAs = before.get().id();
-      item.earlierChunk = before.get().index();
-    } else if (withKey.isPresent() || before.isPresent()) {
-      item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
+    } else if (use.isPresent()) {
+      use.filter(it -> it.has(item.contentHash))
+          .or(() -> findEquivalentUse(item, batch, now))
+          .ifPresentOrElse(item::repeat, () -> item.status = PutStatus.IDEMPOTENCY_KEY_REUSED);
     } else if (index == DeduplicationWindow.TAKEN) {
       item.status = PutStatus.ID_TAKEN;
     } else if (index == DeduplicationWindow.FORGOTTEN) {
@@ -367,18 +379,28 @@ public final class Appender {
     }
   }
 
-  private Optional<DeduplicationWindow.Known> earlier(IdempotencyKey key, Item item, long now) {
+  /** Returns an entry that was put with a key: one with this content, if there is any. */
+  private Optional<KeyUse> findUse(IdempotencyKey key, int contentHash, long now) {
     forgetEarlier(now);
-    Optional<DeduplicationWindow.Known> other = Optional.empty();
+    Optional<KeyUse> use =
+        chunk.deduplicationWindow().withKey(key, contentHash, now).map(it -> new KeyUse(it, false));
     for (IdempotencyKeyIndex keys : earlier.orElse(List.of())) {
-      Optional<DeduplicationWindow.Known> found = keys.find(key, item.contentHash);
-      if (found.isPresent() && item.isDuplicateOf(found.get())) {
-        return found;
-      } else if (found.isPresent()) {
-        other = found;
+      if (use.isEmpty() || !use.get().has(contentHash)) {
+        Optional<KeyUse> found = keys.find(key, contentHash).map(it -> new KeyUse(it, true));
+        use = found.isPresent() ? found : use;
       }
     }
-    return other;
+    return use;
+  }
+
+  /** Finds an earlier attempt of an item's put that was stored in another form. */
+  private Optional<KeyUse> findEquivalentUse(Item item, byte[] batch, long now) {
+    EntryScan entry = new EntryScan(batch, item.start);
+    entry.next();
+    return chunk.equivalentContentHashes(entry).stream()
+        .flatMap(
+            hash -> findUse(item.key.orElseThrow(), hash, now).filter(it -> it.has(hash)).stream())
+        .findFirst();
   }
 
   private void forgetEarlier(long now) {

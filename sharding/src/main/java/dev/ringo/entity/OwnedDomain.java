@@ -8,6 +8,7 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.objects.NativeValues;
 import dev.ringo.replica.ReserveRule;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.Request;
@@ -303,6 +304,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return ownership.hasCapacityForDeletions() && ReserveRule.admits(info, entry)
         ? admissionByLoad(entry.end() - entry.start())
         : PutStatus.FULL;
+  }
+
+  @Override
+  public List<Integer> equivalentContentHashes(EntryScan entry) {
+    return NativeValues.contentHashesOf(entry);
   }
 
   private PutStatus admissionByLoad(int bytes) {

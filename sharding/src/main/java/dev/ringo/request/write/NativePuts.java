@@ -16,7 +16,7 @@ import dev.ringo.monitoring.Quotas;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
-import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.NativeValues;
 import dev.ringo.objects.Versioning;
 import dev.ringo.request.PolicyGate;
 import dev.ringo.request.RequestsByName;
@@ -26,7 +26,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -58,9 +57,7 @@ public record NativePuts(
     }
 
     PutOptions asNullVersion(PutOptions options) {
-      Attributes version =
-          Attributes.of(EntryKind.VALUE).withEtag(HexFormat.of().formatHex(md5.get()));
-      return options.withMetadata(version.asNullVersion().applyTo(options.metadata()));
+      return options.withMetadata(NativeValues.asNullVersion(options.metadata(), md5.get()));
     }
   }
 
