@@ -17,6 +17,7 @@ import dev.ringo.replica.read.OwnerMessage.Request;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
@@ -107,6 +108,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   /** The current ownership; null while there is none. */
   private OwnedChunk owned;
+
+  /** Whether this entity has claimed the chunk before it had ever served, and has not lost it. */
+  private boolean isFirstOwner;
+
+  /** The first create of a table that this entity has served as its first owner. */
+  private Optional<CreateChunk> tableCreator = Optional.empty();
 
   /** The number of requests that wait for a sync of the catalog. */
   private int syncing;
@@ -256,6 +263,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     } else if (!takeover.isPossible(state.get())) {
       giveUp(ReadStatus.NO_REPLICA);
     } else if (takeover.claim(state.get())) {
+      isFirstOwner |= state.get().status() == ChunkState.Status.NEW;
       owned =
           new OwnedChunk(
               services,
@@ -307,9 +315,27 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (!owned.acceptsRequests()
         || !(WaitingRequests.isWrite(request) ? owned.admitsPut() : owned.admitsRead())) {
       enqueue(request);
+    } else if (request instanceof CreateChunk create) {
+      owned.replyToCreate(create, isCreator(create));
     } else {
       owned.serve(request);
     }
+  }
+
+  /**
+   * Whether a create, or its retry, is the one that has created the chunk. All creators of a table
+   * with the same options have the same creation id, so the first that reaches partition 0 counts.
+   */
+  private boolean isCreator(CreateChunk create) {
+    ChunkInfo info = owned.info();
+    if (create.info().creation() != info.creation()) {
+      return false;
+    } else if (!info.isTable() || info.number() > 0) {
+      return true;
+    } else if (isFirstOwner && tableCreator.isEmpty()) {
+      tableCreator = Optional.of(create);
+    }
+    return tableCreator.equals(Optional.of(create));
   }
 
   private Behavior<OwnerMessage> onChildReport(ChildReport message) {
@@ -383,6 +409,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private void stepDown() {
     slowClaims = owned.wasTooSlow() ? slowClaims + 1 : 0;
     owned.close();
+    isFirstOwner &= owned.lostTo().equals(Epoch.NONE);
     takeover.claimAbove(owned.lostTo());
     owned = null;
     if (waiting.needsChunk()) {

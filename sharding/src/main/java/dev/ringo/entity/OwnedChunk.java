@@ -413,9 +413,7 @@ final class OwnedChunk extends Replicators {
     wasReadClosed |= ownership.isClosed() && request instanceof ReplicaReader.Read;
     step(
         () -> {
-          if (request instanceof CreateChunk create) {
-            replyToCreate(create);
-          } else if (request instanceof GetChunkInfo ask) {
+          if (request instanceof GetChunkInfo ask) {
             ask.replyTo()
                 .tell(new GetChunkInfo.Found(ask.request(), Optional.empty(), Optional.of(info)));
           } else if (!service.serve(request)) {
@@ -428,15 +426,15 @@ final class OwnedChunk extends Replicators {
     return ownership.replicas().size();
   }
 
-  private void replyToCreate(CreateChunk create) {
-    boolean same = create.info().creation() == info.creation();
+  void replyToCreate(CreateChunk create, boolean isCreator) {
+    markUsed();
     CreateReply reply =
         new CreateReply(
             create.request(),
-            same ? CreateStatus.CREATED : CreateStatus.EXISTS,
+            isCreator ? CreateStatus.CREATED : CreateStatus.EXISTS,
             chunk.self(),
             replicaCount(),
-            same ? Optional.empty() : Optional.of(info));
+            isCreator ? Optional.empty() : Optional.of(info));
     create.replyTo().tell(reply);
   }
 

@@ -123,7 +123,6 @@ public final class TableClient {
   private final PolicyGate gate;
   private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
-  private final CreationQueue creations;
 
   public TableClient(
       ActorSystem<?> system,
@@ -135,7 +134,6 @@ public final class TableClient {
       PolicyGate gate,
       DomainInfos infos) {
     this.system = system;
-    creations = new CreationQueue(executor());
     Config ringo = system.settings().config().getConfig("ringo");
     this.view = view;
     this.rpc = rpc;
@@ -166,22 +164,25 @@ public final class TableClient {
     Function<DomainName, TableCreation> creation =
         internalName ->
             new TableCreation(
-                requests, catalog, internalName, partitionCount, replicationFactor, ttl, deadline);
+                requests,
+                catalog,
+                rpc,
+                internalName,
+                partitionCount,
+                replicationFactor,
+                ttl,
+                deadline);
     return requests.admit(
         requests.checkNew(name).or(() -> ttl.flatMap(any -> DefaultTtls.checkName(name))),
         TableNotCreated::new,
         () ->
-            creations.add(
+            NewNames.withNewName(
+                catalog,
                 name,
+                isSame,
                 deadline,
-                () ->
-                    NewNames.withNewName(
-                        catalog,
-                        name,
-                        isSame,
-                        deadline,
-                        TableNotCreated::new,
-                        creation.andThen(TableCreation::begin))));
+                TableNotCreated::new,
+                creation.andThen(TableCreation::begin)));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

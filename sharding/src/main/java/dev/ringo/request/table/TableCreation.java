@@ -3,9 +3,9 @@ package dev.ringo.request.table;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.entity.GetChunkInfo.Found;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.CreateTableResult.TableExists;
@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
 
 /**
  * Creates a table's partitions. A retry with the same options completes an interrupted creation.
- * One with other options aborts it, which drops its partitions.
+ * One with other options aborts it, which drops its partitions. Of concurrent creators, only the
+ * one that creates partition 0 reports that it has created the table.
  *
  * <pre>
  *   metadata record ──> partitions 1 and up ──> partition 0: the table exists
@@ -37,6 +38,7 @@ import java.util.stream.IntStream;
 record TableCreation(
     RequestSender requests,
     Catalog catalog,
+    NodeRpc rpc,
     DomainName name,
     int partitions,
     int replicas,
@@ -44,23 +46,43 @@ record TableCreation(
     long deadlineNanos) {
 
   private static final int PARALLELISM = 16;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** The parameters of an existing chunk; empty if there is none or no reply came in time. */
-  private record Found(Optional<ChunkInfo> info, boolean inTime) {}
+  /**
+   * The outcome of a create.
+   *
+   * @param info the parameters of the chunk; empty if there is none or no reply came in time
+   */
+  private record Found(Optional<ChunkInfo> info, boolean inTime, boolean isCreated) {}
 
   /** Starts the creation, after a sync of the catalog. */
   CompletionStage<CreateTableResult> begin() {
     List<PolicyChange> policy = defaultTtl.stream().<PolicyChange>map(SetDefaultTtl::of).toList();
     Optional<ChunkInfo> existing = catalog.find(name).map(CatalogEntry::firstChunk);
     return existing.isPresent()
-        ? completedFuture(notCreated(new Found(existing, true)))
+        ? completedFuture(notCreated(new Found(existing, true, false)))
         : catalog
             .beginCreation(info(0), policy, Deadlines.remaining(deadlineNanos))
             .thenCompose(
                 outcome ->
                     outcome == Decision.DONE
-                        ? continueAt(1)
+                        ? createOrAwait()
                         : completedFuture(new TableNotCreated(Refusals.of(outcome))));
+  }
+
+  /** If a creator with another default has won the name, the partitions are left to that one. */
+  private CompletionStage<CreateTableResult> createOrAwait() {
+    boolean hasLost =
+        catalog.image().holderOf(name).isPresent()
+            && !new DefaultTtls(catalog).known(name).equals(defaultTtl);
+    return hasLost ? awaitWinner() : continueAt(1);
+  }
+
+  private CompletionStage<CreateTableResult> awaitWinner() {
+    Optional<ChunkInfo> existing = catalog.find(name).map(CatalogEntry::firstChunk);
+    return existing.isPresent() || catalog.isDeleted(name) || System.nanoTime() - deadlineNanos >= 0
+        ? completedFuture(notCreated(new Found(existing, existing.isPresent(), false)))
+        : rpc.after(POLL_INTERVAL, this::awaitWinner);
   }
 
   private CompletionStage<CreateTableResult> continueAt(int partition) {
@@ -77,13 +99,12 @@ record TableCreation(
               if (mismatch.isPresent()) {
                 return completedFuture(notCreated(mismatch.get()));
               }
-              return from == 0 ? completedFuture(completed()) : continueAt(to);
+              return from == 0 ? completedFuture(completed(results.get(0))) : continueAt(to);
             });
   }
 
-  /** A concurrent creator with another default has the same partitions, and may have won. */
-  private CreateTableResult completed() {
-    return new DefaultTtls(catalog).known(name).equals(defaultTtl)
+  private CreateTableResult completed(Found first) {
+    return first.isCreated()
         ? new TableCreated(partitions, replicas)
         : new TableExists(partitions, replicas);
   }
@@ -100,7 +121,8 @@ record TableCreation(
                             reply.status() == CreateStatus.CREATED
                                 ? Optional.of(info)
                                 : reply.existing()),
-                    response.isPresent()));
+                    response.isPresent(),
+                    response.filter(it -> it.status() == CreateStatus.CREATED).isPresent()));
   }
 
   private ChunkInfo info(int partition) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
 import dev.ringo.embedded.Services;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -23,6 +24,7 @@ import dev.ringo.model.TableOptions;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.ring.DomainName;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,19 +44,72 @@ final class TableCreationTest {
       TableOptions.within(AWAIT_TIMEOUT).withPartitions(5).withReplicas(1);
 
   @AutoClose private static LocalCluster node;
+  @AutoClose private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
     node = LocalCluster.start(1, 0, Map.of("ringo.domain.chunk-size", "1 KiB"));
+    cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2));
   }
 
   @Test
   @Tag("nightly")
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2))) {
-      TableOptions usual = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2);
-      assertThat(create(cluster, NAME, usual)).isEqualTo(new TableCreated(3, 2));
+    TableOptions usual = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2);
+    assertThat(create(cluster, NAME, usual)).isEqualTo(new TableCreated(3, 2));
+  }
+
+  @Test
+  void ofIdenticalCreationsOnSeveralNodesOneCreatesTheTable() throws Exception {
+    DomainName name = DomainName.of("triplets");
+    CompletionStage<CreateTableResult> second =
+        RingoClient.get(cluster.system(1)).table(name).create(FIVE);
+    CompletionStage<CreateTableResult> third =
+        RingoClient.get(cluster.system(2)).table(name).create(FIVE);
+    assertThat(List.of(create(cluster, name, FIVE), await(second), await(third)))
+        .containsExactlyInAnyOrder(
+            new TableCreated(5, 1), new TableExists(5, 1), new TableExists(5, 1));
+  }
+
+  @Test
+  void ofCreatorsWithDifferentDefaultsTheOneWhoseDefaultHoldsCreatesTheTable() throws Exception {
+    for (int round = 0; round < 5; round++) {
+      DomainName name = DomainName.of("defaults" + round);
+      Duration hour = Duration.ofHours(1);
+      Table<byte[], byte[]> table = RingoClient.get(cluster.system(1)).table(name);
+      CompletionStage<CreateTableResult> other = table.create(FIVE.withDefaultTimeToLive(hour));
+      List<CreateTableResult> results = List.of(create(cluster, name, FIVE), await(other));
+      int winner = await(table.defaultTimeToLive()).orThrow().isPresent() ? 1 : 0;
+      assertThat(results.get(winner)).isEqualTo(new TableCreated(5, 1));
+      assertThat(results.get(1 - winner)).isEqualTo(new TableExists(5, 1));
     }
+  }
+
+  @Test
+  void onlyTheRequestThatCreatedATableIsToldSoAlsoWhenItIsResent() throws Exception {
+    ChunkInfo first = ChunkInfo.ofTable(DomainName.of("resent"), 0, 0, 1);
+    await(catalog().beginCreation(first, List.of(), AWAIT_TIMEOUT));
+    TestProbe<CreateReply> creator = TestProbe.create(node.system(0));
+    TestProbe<CreateReply> other = TestProbe.create(node.system(0));
+    assertThat(
+            List.of(
+                send(first, 1, creator),
+                send(first, 1, other),
+                send(first, 2, creator),
+                send(first, 1, creator)))
+        .containsExactly(
+            CreateStatus.CREATED, CreateStatus.EXISTS, CreateStatus.EXISTS, CreateStatus.CREATED);
+  }
+
+  private static CreateStatus send(ChunkInfo info, long request, TestProbe<CreateReply> sender) {
+    return sender.awaitAssert(
+        AWAIT_TIMEOUT,
+        () -> {
+          Services.of(node.system(0)).owners().tell(new CreateChunk(request, info, sender.ref()));
+          CreateStatus status = sender.receiveMessage(AWAIT_TIMEOUT).status();
+          assertThat(status).isNotEqualTo(CreateStatus.UNAVAILABLE);
+          return status;
+        });
   }
 
   @Test
