@@ -7,6 +7,7 @@ import dev.ringo.model.GetOptions;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param table the same for the table of its offset; an empty string if it keeps that elsewhere
  * @param creation the creation id of the domain that it reads
  * @param next the cursor after the entries that it has taken
+ * @param reporter the name of the token that has reported it; an empty string if there was none
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Position(
@@ -24,7 +26,8 @@ public record Position(
     @JsonProperty("table") String table,
     @JsonProperty("creation") long creation,
     @JsonProperty("next") String next,
-    @JsonProperty("filter") Filter filter) {
+    @JsonProperty("filter") Filter filter,
+    @JsonProperty("reporter") String reporter) {
 
   /** The entries that a subscription takes. The others are no backlog. See {@link GetOptions}. */
   public record Filter(
@@ -43,6 +46,10 @@ public record Position(
       TimeSpan times = new TimeSpan(since, until);
       return new GetOptions(GetOptions.Read.CONFIRMED, timeout, times, false, false, raw);
     }
+  }
+
+  public Position {
+    reporter = Objects.requireNonNullElse(reporter, "");
   }
 
   public DomainName domainName() {

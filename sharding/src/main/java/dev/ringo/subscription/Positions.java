@@ -46,6 +46,8 @@ public record Positions(Catalog catalog, TableClient tables) {
   private static final int PAGE_SIZE = 500;
   private static final int PARALLELISM = 16;
   private static final Codec<Position> CODEC = Codec.json(Position.class);
+  private static final Failure CONCURRENT_REPORT =
+      new Failure(Failure.Reason.BUSY, "another report has changed the position: try again");
 
   /** Returns the key of a position. It consists of hashes, because the names would be too long. */
   public static String keyOf(Position position) {
@@ -70,24 +72,64 @@ public record Positions(Catalog catalog, TableClient tables) {
 
   /** Adds or replaces a position. */
   public CompletionStage<WriteResult> put(Position position, Duration timeout) {
+    return put(position, TableWrite.ALWAYS, timeout).thenApply(FailedResult::orThrow);
+  }
+
+  private CompletionStage<WriteResult> put(Position position, long condition, Duration timeout) {
     TableOptions options = TableOptions.within(timeout).withPartitions(1).onAllNodes();
     // A failed creation shows in the write.
     CompletionStage<?> created = hasTable() ? completedFuture(true) : tables.create(ROOTS, options);
     return created.thenCompose(
-        any -> write(keyOf(position), Optional.of(CODEC.encode(position)), timeout));
+        any -> write(keyOf(position), Optional.of(CODEC.encode(position)), condition, timeout));
   }
 
-  /** Like {@link #put}, but refuses a new subscription to a domain that has too many. */
-  public CompletionStage<WriteResult> putWithinLimit(Position position, Duration timeout) {
+  /**
+   * Stores a position that a token reports, and returns false if another token has reported the
+   * last one. Fails for a new subscription to a domain that has too many.
+   *
+   * @param mayTakeOver whether it replaces the position of another token
+   */
+  public CompletionStage<Boolean> report(Position position, boolean mayTakeOver, Duration timeout) {
     return collect(keys(prefixOf(position.domainName()), "", timeout))
         .thenCompose(
             keys -> {
-              if (keys.size() >= MAX_PER_DOMAIN && !keys.contains(keyOf(position))) {
+              if (keys.contains(keyOf(position))) {
+                return mayTakeOver
+                    ? put(position, timeout).thenApply(any -> true)
+                    : replaceOwn(position, timeout);
+              } else if (keys.size() >= MAX_PER_DOMAIN) {
                 String message = "the domain has %s subscriptions already: remove one";
                 throw new ReadException(
                     new Failure(Failure.Reason.INVALID, message.formatted(keys.size())));
               }
-              return put(position, timeout);
+              return putIfUnchanged(position, TableWrite.ABSENT, timeout);
+            });
+  }
+
+  private CompletionStage<Boolean> replaceOwn(Position position, Duration timeout) {
+    return fetch(keyOf(position), timeout)
+        .thenCompose(
+            result -> {
+              if (!(result instanceof FetchResult.Present<byte[]> last)) {
+                return putIfUnchanged(position, TableWrite.ABSENT, timeout);
+              }
+              String reporter = CODEC.decode(last.value()).reporter();
+              return reporter.isEmpty() || reporter.equals(position.reporter())
+                  ? putIfUnchanged(position, last.version(), timeout)
+                  : completedFuture(false);
+            });
+  }
+
+  private CompletionStage<Boolean> putIfUnchanged(
+      Position position, long version, Duration timeout) {
+    return put(position, version, timeout)
+        .thenApply(
+            result -> {
+              if (result instanceof WriteResult.Conflict) {
+                throw new ReadException(CONCURRENT_REPORT);
+              }
+              FailedResult.orThrow(result);
+              return true;
             });
   }
 
@@ -95,7 +137,8 @@ public record Positions(Catalog catalog, TableClient tables) {
   public CompletionStage<Integer> remove(DomainName domain, String name, Duration timeout) {
     return collect(
             keys(prefixOf(domain, name), "", timeout)
-                .mapAsync(1, key -> write(key, Optional.empty(), timeout)))
+                .mapAsync(1, key -> write(key, Optional.empty(), TableWrite.ALWAYS, timeout))
+                .map(FailedResult::orThrow))
         .thenApply(List::size);
   }
 
@@ -107,12 +150,10 @@ public record Positions(Catalog catalog, TableClient tables) {
    */
   Source<Position, NotUsed> list(Optional<DomainName> domain, String after, Duration timeout) {
     return keys(domain.map(Positions::prefixOf).orElse(PREFIX), after, timeout)
-        .mapAsync(
-            PARALLELISM,
-            key -> tables.fetch(ROOTS, key.getBytes(US_ASCII), GetOptions.within(timeout)))
+        .mapAsync(PARALLELISM, key -> fetch(key, timeout))
         .mapConcat(
             result ->
-                FailedResult.orThrow(result) instanceof FetchResult.Present<byte[]> found
+                result instanceof FetchResult.Present<byte[]> found
                     ? List.of(CODEC.decode(found.value()))
                     : List.<Position>of());
   }
@@ -143,9 +184,14 @@ public record Positions(Catalog catalog, TableClient tables) {
     return items.runWith(Sink.seq(), tables.system());
   }
 
-  private CompletionStage<WriteResult> write(String key, Optional<byte[]> value, Duration timeout) {
+  private CompletionStage<FetchResult<byte[]>> fetch(String key, Duration timeout) {
     return tables
-        .write(ROOTS, key.getBytes(US_ASCII), value, TableWrite.ALWAYS, timeout)
+        .fetch(ROOTS, key.getBytes(US_ASCII), GetOptions.within(timeout))
         .thenApply(FailedResult::orThrow);
+  }
+
+  private CompletionStage<WriteResult> write(
+      String key, Optional<byte[]> value, long condition, Duration timeout) {
+    return tables.write(ROOTS, key.getBytes(US_ASCII), value, condition, timeout);
   }
 }

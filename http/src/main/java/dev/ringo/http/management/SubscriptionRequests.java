@@ -11,6 +11,7 @@ import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
@@ -38,6 +39,11 @@ public record SubscriptionRequests(Lags lags) {
 
   private static final int MAX_NAME_BYTES = 1024;
   private static final int PAGE_SIZE = 100;
+
+  private static final HttpResponse TAKEN =
+      ErrorCode.FORBIDDEN.reply(
+          "Another token reports this subscription. Choose another name, or have it removed with"
+              + " 'ringo subscriptions DOMAIN --remove NAME'.");
 
   /** The name of a subscription is also a key in the table of its offset, if it has one. */
   static boolean isVisible(Position position, Caller caller) {
@@ -131,13 +137,23 @@ public record SubscriptionRequests(Lags lags) {
           ErrorCode.BAD_PARAMETER.reply("The name must be at most " + MAX_NAME_BYTES + " bytes."));
     }
     String cursor = next.get().toString();
+    Caller caller = call.caller();
+    boolean isAdmin = caller.may(Permission.ADMIN, Optional.of(domain));
     return () ->
         orError(
             creationOf(domain, creation, timeout)
                 .thenApply(
-                    id -> new Position(domain.latin1(), name, "", id, cursor, Position.Filter.ALL))
-                .thenCompose(position -> lags.positions().putWithinLimit(position, timeout))
-                .thenApply(written -> Replies.ok(Map.of("next", cursor))));
+                    id ->
+                        new Position(
+                            domain.latin1(),
+                            name,
+                            "",
+                            id,
+                            cursor,
+                            Position.Filter.ALL,
+                            caller.name()))
+                .thenCompose(position -> lags.positions().report(position, isAdmin, timeout))
+                .thenApply(isStored -> isStored ? Replies.ok(Map.of("next", cursor)) : TAKEN));
   }
 
   /** Returns the creation id of a domain, which must exist and have the expected one. */

@@ -272,6 +272,27 @@ final class PermissionsTest {
   }
 
   @Test
+  void aPositionIsReplacedOnlyByItsReporterOrAnAdministrator() {
+    assertThat(send("POST", "/mon/data/mine?create", ADMINISTRATOR).status()).isEqualTo(200);
+    String report = "/mon/subscriptions/mine/digger?next=0:";
+    String reporter = SECRETS.get("read prefix");
+    String other = SECRETS.get("read all");
+    assertThat(send("PUT", report + 1, reporter).status()).isEqualTo(200);
+    assertThat(send("PUT", report + 2, reporter).status()).isEqualTo(200);
+
+    Reply refused = send("PUT", report + 3, other);
+
+    assertThat(refused.status()).isEqualTo(403);
+    assertThat(refused.text()).contains("Another token reports");
+    assertThat(send("GET", "/mon/subscriptions?domain=mine", other).text())
+        .contains("\"next\":\"0:2\"");
+    assertThat(send("PUT", report + 4, ADMINISTRATOR).status()).isEqualTo(200);
+    assertThat(send("DELETE", "/mon/subscriptions/mine/digger", ADMINISTRATOR).status())
+        .isEqualTo(200);
+    assertThat(send("PUT", report + 5, other).status()).isEqualTo(200);
+  }
+
+  @Test
   void aSubscriptionIsNamedOnlyToThoseWhoMayReadItsDomain() {
     assertThat(send("POST", "/mon/data/mill?create", ADMINISTRATOR).status()).isEqualTo(200);
     String reader = SECRETS.get("read prefix");

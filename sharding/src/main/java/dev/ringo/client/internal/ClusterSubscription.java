@@ -147,7 +147,8 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
             offsets.name().latin1(),
             saved.domain().creation(),
             saved.next().toString(),
-            Position.Filter.of(reader.options()));
+            Position.Filter.of(reader.options()),
+            "");
     return stream.reporter().report(position).thenApply(any -> saved);
   }
 
