@@ -451,6 +451,7 @@ paths:
   /mon/subscriptions/{domain}/{name}:
     put:
       summary: Reports how far a subscription has read
+      description: A position that another token has reported is replaced only with `admin` for the domain
       parameters:
         - $ref: '#/components/parameters/domain'
         - in: path
@@ -2194,6 +2195,7 @@ components:
             - outcome-unknown
             - quota-exceeded
             - range-not-satisfiable
+            - skipped
             - table-exists
             - timeout
             - token-exists

@@ -50,6 +50,9 @@ public enum ErrorCode {
   OUTCOME_UNKNOWN(504),
   QUOTA_EXCEEDED(409),
   RANGE_NOT_SATISFIABLE(416),
+
+  /** An item of an ordered batch was not tried, because an earlier one has failed. */
+  SKIPPED(424),
   TABLE_EXISTS(409),
   TIMEOUT(408),
   TOKEN_EXISTS(409),

@@ -168,6 +168,18 @@ final class TableRoutesTest {
   }
 
   @Test
+  void theItemsAfterAFailedOneAreSkipped() {
+    String row = "{\"key\":\"skipped\",\"text\":\"1\"}\n";
+    String described = row.replace("}", ",\"metadata\":{\"type\":\"a/b\"}}");
+
+    Reply reply = batch("T", described + row + row.replace("skipped", "skipped-too"));
+
+    assertThat(reply.status()).isEqualTo(400);
+    assertThat(reply.text().lines().limit(3).map(line -> json(line).get(1).textValue()))
+        .containsExactly("bad-item", "skipped", "skipped");
+  }
+
+  @Test
   void aBatchRefusesWhatATableCannotDo() {
     String row = "{\"key\":\"refused\",\"text\":\"1\"}\n";
     Reply described = batch("T", row.replace("}", ",\"metadata\":{\"type\":\"a/b\"}}") + row);

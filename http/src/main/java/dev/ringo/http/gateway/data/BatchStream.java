@@ -62,10 +62,10 @@ final class BatchStream {
   /** Maximum size of an inline value in bytes. Larger values take the slower blob path. */
   private final int inline;
 
-  /** Whether the items after a failed one are refused, which preserves the order of entries. */
+  /** Whether the items after a failed one are skipped, which preserves the order of entries. */
   private final boolean stopOnFailure;
 
-  private volatile Optional<Refusal> failure = Optional.empty();
+  private volatile boolean hasFailed;
 
   /** Whether the lines are held back until the end of the request. */
   private boolean awaitsEnd;
@@ -200,16 +200,16 @@ final class BatchStream {
       isAborted = true;
       return CompletableFuture.completedFuture(ItemResult.refused(malformed.reason()));
     }
-    if (stopOnFailure && failure.isPresent()) {
+    if (stopOnFailure && hasFailed) {
       release(item, number);
-      return CompletableFuture.completedFuture(ItemResult.refused(failure.get()));
+      return CompletableFuture.completedFuture(ItemResult.SKIPPED);
     }
     return put.put((Valid) item, number)
         .handle(
             (result, bug) -> {
               ItemResult itemResult = bug == null ? result : bug(bug);
               if (itemResult.refusal().isPresent()) {
-                failure = itemResult.refusal();
+                hasFailed = true;
               }
               release(item, number);
               return itemResult;

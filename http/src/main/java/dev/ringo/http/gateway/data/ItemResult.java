@@ -12,6 +12,11 @@ import java.util.Optional;
 /** The line of a batch's reply for one item, and the error if the item is not stored. */
 record ItemResult(List<Object> line, Optional<Refusal> refusal) {
 
+  static final ItemResult SKIPPED =
+      error(
+          ErrorCode.SKIPPED,
+          "This item is not stored, because an earlier one has failed. Send it again after that one.");
+
   static ItemResult of(PutResult result) {
     if (result instanceof PutResult.Stored stored) {
       return new ItemResult(Replies.stored(stored), Optional.empty());

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Puts an item only after the previous one of its key is stored. If that has failed, the item gets
- * its error. Failures are kept, so the batch must take no further items after one.
+ * Puts an item only after the previous one of its key is stored. If that has failed, the item is
+ * skipped. Failures are kept, so the batch must take no further items after one.
  */
 final class KeyOrder implements BatchStream.Put {
 
@@ -28,7 +28,7 @@ final class KeyOrder implements BatchStream.Put {
         previous == null
             ? put.put(item, number)
             : previous.thenCompose(
-                it -> it.isStored() ? put.put(item, number) : completedFuture(it));
+                it -> it.isStored() ? put.put(item, number) : completedFuture(ItemResult.SKIPPED));
     unstored.put(key, result);
     return result.thenApply(
         it -> {

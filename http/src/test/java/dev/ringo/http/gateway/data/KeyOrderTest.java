@@ -26,7 +26,7 @@ final class KeyOrderTest {
   }
 
   @Test
-  void anItemWaitsOnlyForItsOwnKeyAndFailsWithIt() {
+  void anItemWaitsOnlyForItsOwnKeyAndIsSkippedIfThatFails() {
     put('a', 0);
     put('a', 1);
     put('b', 2);
@@ -37,8 +37,8 @@ final class KeyOrderTest {
     ItemResult failure = ItemResult.error(ErrorCode.TIMEOUT, "Unknown.");
     sent.get(1L).complete(failure);
 
-    assertThat(last).isCompletedWithValue(failure);
-    assertThat(put('a', 4)).isCompletedWithValue(failure);
+    assertThat(last).isCompletedWithValue(ItemResult.SKIPPED);
+    assertThat(put('a', 4)).isCompletedWithValue(ItemResult.SKIPPED);
     assertThat(sent).containsOnlyKeys(0L, 1L, 2L);
   }
 }

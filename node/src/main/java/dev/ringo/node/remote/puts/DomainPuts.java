@@ -161,7 +161,7 @@ public final class DomainPuts implements Puts {
     }
     List<CommandFailure> failures = outcome.failures();
     if (!failures.isEmpty()) {
-      areKeysUnused &= failures.stream().allMatch(CommandFailure::isBusy);
+      areKeysUnused &= failures.stream().allMatch(it -> it.isBusy() || it.code().equals("skipped"));
       // In an ordered batch, the first failure causes the others.
       throw failures.get(isOrdered ? 0 : failures.size() - 1);
     }
