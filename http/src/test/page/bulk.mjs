@@ -48,6 +48,26 @@ test('what is written in the second of the count, or just before the request tha
   assert.deepEqual(await keys(), ['f/\u0001replaced', 'f/new', 'f/replaced']);
 });
 
+test('what an import stores after the count stays, although its time is earlier', async (t) => {
+  const { page, put, keys, visit } = await bucketPage(t, 'bulk-imported');
+  await put(['f/counted', 'f/replaced']);
+  let hasImported = false;
+  await page.route(/prefix=f%2F/, async (route) => {
+    const listed = await (await route.fetch()).text();
+    const imported = /(?<=(imported|replaced)<\/Key>.*?<LastModified>)[^<]+/g;
+    await route.fulfill({ body: hasImported ? listed.replace(imported, '2020-01-01T00:00:00.000Z') : listed });
+  });
+  await visit();
+  await page.getByLabel('Select f/').check();
+  await ask(page, 'Delete', 'Delete 2 objects');
+  await put(['f/imported', 'f/replaced'], 'new');
+  hasImported = true;
+  await answer(page, 'Delete permanently');
+  await page.getByRole('status').getByText('Deleted').and(page.locator(':not([data-state="busy"])')).waitFor();
+  assert.deepEqual(await keys(), ['f/imported', 'f/replaced']);
+  await finished(page, 'Deleted 1 of 2 objects in bulk-imported. Left alone: 2, written after the count.');
+});
+
 test('a canceled or failed deletion says how far it came', async (t) => {
   const { page, put, keys, visit } = await bucketPage(t, 'bulk-stopped');
   await put([...numbered('k', 1200), 'other']);

@@ -28,13 +28,15 @@ import * as objects from './objects.js';
  * @property {number} total the number of items
  * @property {number} size their bytes
  * @property {number} markers how many of them are delete markers
- * @property {number} newest the time of the newest version that the count saw, in milliseconds
- * @property {Set<string>} ofNewest the versions of that time. Times are whole seconds, so a later write can have it too
+ * @property {Set<number>} counted the fingerprints of the items. Their times would not do, as an import keeps earlier ones
  */
 
 const BATCH_SIZE = 1000;
 const BATCHES_IN_FLIGHT = 3;
 const MAX_LISTED_FAILURES = 1000;
+
+/** A browser holds a fingerprint of each counted item. */
+const MAX_COUNTED = 5e6;
 
 /** A browser holds the whole archive until it is saved. */
 const MAX_ARCHIVE_BYTES = 1e9;
@@ -224,17 +226,25 @@ export const RESTORE = {
 };
 
 /** @param {Version} version */
-const identityOf = ({ path, id, etag }) => `${path} ${id} ${etag}`;
+const identityOf = ({ path, id, etag, modified }) => `${path} ${id} ${etag} ${modified.getTime()}`;
 
 /**
- * Whether a key's newest version was written after a count.
+ * Returns 53 bits that identify an item, and change when its key is written.
  *
- * @param {Version} version
- * @param {Plan} planned
+ * @param {Item} item
+ * @param {History} history
  */
-function isAfterCount(version, { newest, ofNewest }) {
-  const time = version.modified.getTime();
-  return time > newest || (time === newest && !ofNewest.has(identityOf(version)));
+function fingerprintOf(item, { versions }) {
+  const text = `${identityOf(item)} ${identityOf(versions[0])}`;
+  const hash = (/** @type {number} */ oddFactor) => {
+    let state = oddFactor;
+    for (let i = 0; i < text.length; i += 1) {
+      state = Math.imul(state ^ text.charCodeAt(i), oddFactor);
+      state ^= state >>> 15;
+    }
+    return state >>> 0;
+  };
+  return (hash(0x9e3779b1) >>> 11) * 2 ** 32 + hash(0x85ebca6b);
 }
 
 /**
@@ -248,16 +258,15 @@ function isAfterCount(version, { newest, ofNewest }) {
  * @returns {Promise<Plan>}
  */
 export async function plan(bucket, selection, action, signal, check) {
-  const sum = { bucket, selection, action, versioning: await objects.versioningOf(bucket), total: 0, size: 0, markers: 0, newest: 0, ofNewest: new Set() };
+  const sum = { bucket, selection, action, versioning: await objects.versioningOf(bucket), total: 0, size: 0, markers: 0, counted: new Set() };
   for await (const history of histories(bucket, selection, action.withVersions, signal)) {
-    const time = history.versions[0].modified.getTime();
-    if (time > sum.newest) Object.assign(sum, { newest: time, ofNewest: new Set() });
-    if (time === sum.newest) sum.ofNewest.add(identityOf(history.versions[0]));
-    for (const { size, isMarker } of action.pick(history)) {
+    for (const item of action.pick(history)) {
       sum.total += 1;
-      sum.size += size;
-      sum.markers += Number(isMarker);
+      sum.size += item.size;
+      sum.markers += Number(item.isMarker);
+      sum.counted.add(fingerprintOf(item, history));
     }
+    if (sum.total > MAX_COUNTED) throw new ApiError(`The console works on up to ${count(MAX_COUNTED)} objects or versions at a time. Select less, or use an S3 client.`);
     check?.(sum);
   }
   return sum;
@@ -284,9 +293,10 @@ async function execute(planned, apply, job) {
     /** @type {Item[]} */
     const batch = [];
     for await (const history of histories(bucket, selection, action.withVersions, signal)) {
-      const items = action.pick(history);
-      if (isAfterCount(history.versions[0], planned)) job.skipped += items.length;
-      else items.forEach((item) => batch.push(item));
+      for (const item of action.pick(history)) {
+        if (planned.counted.has(fingerprintOf(item, history))) batch.push(item);
+        else job.skipped += 1;
+      }
       while (batch.length >= action.batchSize) {
         await submit(batch.splice(0, action.batchSize));
         // What remains belongs to the same key, whose versions must be removed in order.
