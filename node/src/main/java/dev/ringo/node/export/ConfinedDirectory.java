@@ -19,7 +19,7 @@ import java.util.Set;
 /**
  * Reads and changes files only below a root, even if somebody replaces a subdirectory by a symbolic
  * link meanwhile. Each change is relative to a directory that was opened without following links.
- * Where Java cannot do that, no other user may be able to write on the way.
+ * Where Java cannot do that, a change requires that no other user can write on the way.
  */
 public record ConfinedDirectory(Path root) {
 
@@ -30,7 +30,7 @@ public record ConfinedDirectory(Path root) {
 
   /**
    * Opens a file by its real path below the root, which must be a real path too. Where Java cannot
-   * open it relative to its directory, only a link in the place of the file itself is refused.
+   * open it relative to its directory, {@link WatchedPath} proves that no link was on the way.
    */
   public SeekableByteChannel read(Path file) throws IOException {
     Set<OpenOption> options = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
@@ -41,7 +41,7 @@ public record ConfinedDirectory(Path root) {
         }
       }
     }
-    return Files.newByteChannel(file, options);
+    return new WatchedPath(root, file).open(() -> Files.newByteChannel(file, options));
   }
 
   /** Renames an entry of the root itself. Replaces an existing file. */
