@@ -43,9 +43,21 @@ public final class MirrorCheck {
   private static final String GAPS =
       "the standby lacks entries that the source could not read: see its 'ringo status'";
 
-  /** A position at which the sides differed. A side that lacked the version never gets it. */
-  private record Suspect(
-      ScanCursor position, Optional<Hashed> inSource, Optional<Hashed> inStandby) {}
+  /**
+   * A position at which the sides differed. A side that lacked the version never gets it.
+   *
+   * @param stretch the number of versions with a known position that the standby had up to it
+   */
+  private record Suspect(long stretch, Optional<Hashed> inSource, Optional<Hashed> inStandby) {
+
+    /**
+     * A small value at the standby is lost together with its key and its position in the source.
+     */
+    boolean isLostAtStandby() {
+      return inSource.isEmpty()
+          && inStandby.filter(it -> it.isUnreadable() && it.source().isEmpty()).isPresent();
+    }
+  }
 
   private final MirroredDomain source;
   private final MirroredDomain standby;
@@ -154,12 +166,15 @@ public final class MirrorCheck {
     Versions ofSource = new Versions(source, it -> Optional.of(it.next()), end);
     Versions ofStandby = new Versions(standby, Hashed::source, end);
     long versions = 0;
+    long stretch = 0;
     while (differences < MAX_NAMED) {
       ScanCursor next = Collections.min(List.of(ofSource.position(), ofStandby.position()));
       if (next.equals(Versions.END)) {
         break;
       }
-      Suspect pair = new Suspect(next, ofSource.takeAt(next), ofStandby.takeAt(next));
+      Optional<Hashed> copy = ofStandby.takeAt(next);
+      stretch += copy.flatMap(Hashed::source).isPresent() ? 1 : 0;
+      Suspect pair = new Suspect(stretch, ofSource.takeAt(next), copy);
       versions += pair.inSource().isPresent() ? 1 : 0;
       if (!isEqual(pair) && suspects.add(pair) && suspects.size() == MAX_SUSPECTS) {
         recheck();
@@ -197,14 +212,31 @@ public final class MirrorCheck {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
+  /** Takes a lost entry of the standby for a version that it lacks between the same neighbours. */
+  private void pairLost() {
+    for (Suspect lost : suspects.stream().filter(Suspect::isLostAtStandby).toList()) {
+      suspects.stream()
+          .filter(it -> it.stretch() == lost.stretch() && it.inStandby().isEmpty())
+          .findFirst()
+          .ifPresent(
+              lacking -> {
+                suspects.remove(lacking);
+                suspects.set(
+                    suspects.indexOf(lost),
+                    new Suspect(lost.stretch(), lacking.inSource(), lost.inStandby()));
+              });
+    }
+  }
+
   private void recheck() {
     dropMoved();
+    pairLost();
     persists(
         () -> {
           suspects.replaceAll(
               it ->
                   new Suspect(
-                      it.position(),
+                      it.stretch(),
                       reread(source, it.inSource()),
                       reread(standby, it.inStandby())));
           suspects.removeIf(MirrorCheck::isEqual);

@@ -1011,6 +1011,33 @@ final class MirrorTest {
 
     assertStops("cannot follow the later entries");
     assertEqualReplies("/k");
+    assertThat(state().lag()).isEmpty();
+    assertThat(run(1, mirrorArguments("--check"))).contains("the standby lacks entries");
+    assertThat(send(standby, "GET", "/mon/ring/health", "").body())
+        .contains("cannot follow the later entries");
+  }
+
+  @Test
+  void aCheckNamesASmallValueThatTheStandbyCannotReadOnce() throws IOException {
+    write("PUT", "", "");
+    String value = UUID.randomUUID().toString();
+    put("before", "x");
+    put("small", value);
+    put("after", "y");
+    catchUp();
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(filesWith(value)).filteredOn(it -> it.endsWith("data")).hasSize(3));
+    overwrite(standby, value, UUID.randomUUID().toString());
+
+    try {
+      assertThat(run(1, mirrorArguments("--check")))
+          .containsOnlyOnce("differs")
+          .containsPattern("small, entry \\w+, is unreadable at the standby");
+    } finally {
+      await(standby.client(0).delete(domain, TIMEOUT));
+    }
   }
 
   @Test
