@@ -50,6 +50,8 @@ public record Tables(Cluster cluster) {
 
   private record Size(long size) {}
 
+  private record Key(String path) {}
+
   /**
    * Creates a table, and returns false if it exists.
    *
@@ -85,6 +87,20 @@ public record Tables(Cluster cluster) {
     return cluster.retrying(
         "the entries of " + table,
         () -> cluster.get(Paths.TABLES + table).list("entries", Line.class));
+  }
+
+  /** Returns the percent-encoded keys with a prefix, which must be few; none without the table. */
+  public List<String> keys(Name table, String prefix) {
+    String path = Paths.TABLES + table + new Query("keys").with("prefix", prefix);
+    return CommandFailure.emptyIf(
+            CommandFailure::isNotFound,
+            () ->
+                cluster.retrying(
+                    "the keys of " + table, () -> cluster.get(path).list("keys", Key.class)))
+        .orElse(List.of())
+        .stream()
+        .map(Key::path)
+        .toList();
   }
 
   /** Lists the entries without their values. After a failure, the caller starts again. */

@@ -9,6 +9,7 @@ import dev.ringo.node.backup.archive.Backup.Part;
 import dev.ringo.node.backup.archive.Backup.Piece;
 import dev.ringo.node.backup.archive.BackupEntries;
 import dev.ringo.node.backup.archive.BucketGarbage;
+import dev.ringo.node.backup.archive.Lease;
 import dev.ringo.node.entries.DomainPosition;
 import dev.ringo.node.entries.Entry;
 import dev.ringo.node.entries.EntrySink;
@@ -51,6 +52,7 @@ final class DomainRestore implements PartRestore {
   private final Cluster gateway;
   private final Archive archive;
   private final Predicate<Entry> erased;
+  private final RestoreRecords records;
   private final Part part;
   private final Name name;
   private final DomainSettings settings;
@@ -66,6 +68,7 @@ final class DomainRestore implements PartRestore {
   /** Whether a request has failed, of which any prefix may be stored. */
   private boolean isInterrupted;
 
+  private Optional<Lease> lease = Optional.empty();
   private long restored;
 
   /** The position in the backup of the last entry that counts as restored. */
@@ -82,6 +85,7 @@ final class DomainRestore implements PartRestore {
       Cluster gateway,
       Archive archive,
       ErasedEntries erased,
+      RestoreRecords records,
       Part part,
       Name name,
       boolean isContinued,
@@ -89,6 +93,7 @@ final class DomainRestore implements PartRestore {
     this.isContinued = isContinued;
     this.erased = erased.of(part, name.encoded());
     this.gateway = gateway;
+    this.records = records;
     this.archive = archive;
     this.part = part;
     this.name = name;
@@ -108,21 +113,26 @@ final class DomainRestore implements PartRestore {
   @Override
   public long run() throws IOException {
     BucketGarbage garbage = BucketGarbage.of(archive, part);
-    boolean isNew =
-        gateway
-            .domains()
-            .create(name, part.options().replicas(), part.options().noindex().orElse(false));
-    try (RestoreLock lock = new RestoreLock()) {
-      Optional<String> creation =
-          gateway.domains().list(name).lines().stream().findFirst().map(DomainLine::creation);
-      if (creation.isPresent()) {
-        lock.acquire(creation.get());
-      }
+    // The lease comes first, or another restore could fill a domain that this one takes for new.
+    lease = records.lease(name);
+    try {
+      boolean isNew =
+          gateway
+              .domains()
+              .create(name, part.options().replicas(), part.options().noindex().orElse(false));
       isUntouched = !isNew;
-      long repaired =
-          isNew ? 0 : new DomainRepair(gateway, name).run(creation, archive, part.pieces());
-      return repaired + fill(isNew, garbage);
+      return (isNew ? 0 : repair()) + fill(isNew, garbage);
+    } finally {
+      if (lease.isPresent()) {
+        lease.get().close();
+      }
     }
+  }
+
+  private long repair() throws IOException {
+    Optional<String> creation =
+        gateway.domains().list(name).lines().stream().findFirst().map(DomainLine::creation);
+    return new DomainRepair(gateway, name).run(creation, archive, part.pieces());
   }
 
   private long fill(boolean isNew, BucketGarbage garbage) throws IOException {
@@ -177,7 +187,8 @@ final class DomainRestore implements PartRestore {
   private boolean sendRest(BucketGarbage garbage, int maxBatchedValue) throws IOException {
     try {
       done = isInterrupted ? stored(garbage) : done;
-      send(garbage, new ClusterEntries(gateway).sinkOf(name, maxBatchedValue));
+      Runnable guard = () -> lease.ifPresent(Lease::checkOrRetry);
+      send(garbage, new ClusterEntries(gateway).sinkOf(name, maxBatchedValue, guard));
       return true;
     } catch (CommandFailure e) {
       isInterrupted = true;

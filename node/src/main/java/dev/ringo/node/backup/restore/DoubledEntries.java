@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Finds the entries that a domain has more often than its backup. A cluster recognizes a repeated
- * entry only within a chunk, so two restores at the same time can both append one.
+ * entry only within a chunk, so a write that a stalled node delivers after its restore has lost the
+ * lease, or a restore without a lease, can append one again.
  */
 final class DoubledEntries {
   private enum Count {

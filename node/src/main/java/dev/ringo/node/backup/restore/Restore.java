@@ -131,13 +131,17 @@ public final class Restore {
       PartRestore restore =
           part.isTable()
               ? new TableRestore(cluster, source, part, name, notices)
-              : new DomainRestore(cluster, source, erased, part, name, isContinued, notices);
+              : new DomainRestore(
+                  cluster, source, erased, records, part, name, isContinued, notices);
       int before = missing.size();
       runPart(restore, part, name, records);
       boolean isWhole =
           missing.size() == before
               && !isDamaged(part)
               && !backup.incomplete().contains(part.path());
+      if (isWhole && name.encoded().equals(part.path())) {
+        records.addSuccessor(part);
+      }
       // A domain that was refused is as it was, and its backups must continue.
       if (isWhole || (restore.isUntouched() && !isContinued)) {
         records.end(name);
@@ -203,7 +207,9 @@ public final class Restore {
       throw unavailability
           .get()
           .withSubject("cannot record the restore in ringo.backups")
-          .withHint(". To restore anyway, name the backup in each attempt: add --at " + time);
+          .withHint(
+              ". To restore anyway, run one attempt at a time, and name the backup in each: add --at "
+                  + time);
     }
     // Only domains have erasures.
     if (parts.stream().allMatch(Part::isTable)) {

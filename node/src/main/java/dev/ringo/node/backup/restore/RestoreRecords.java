@@ -2,10 +2,15 @@ package dev.ringo.node.backup.restore;
 
 import dev.ringo.node.backup.archive.Archive;
 import dev.ringo.node.backup.archive.Backup;
+import dev.ringo.node.backup.archive.Backup.Part;
+import dev.ringo.node.backup.archive.Lease;
+import dev.ringo.node.backup.archive.PartOptions;
 import dev.ringo.node.backup.registry.BackupRegistry;
 import dev.ringo.node.backup.registry.Claims;
 import dev.ringo.node.backup.registry.KnownTarget;
+import dev.ringo.node.backup.registry.NodeLosses;
 import dev.ringo.node.backup.registry.PendingTargets;
+import dev.ringo.node.backup.registry.RestoreLeases;
 import dev.ringo.node.backup.registry.UnfinishedRestores;
 import dev.ringo.node.failure.CommandFailure;
 import dev.ringo.node.remote.Cluster;
@@ -99,8 +104,26 @@ final class RestoreRecords {
     unfinished.ifPresent(it -> it.begin(destination, id, backup, part));
   }
 
+  /** Acquires the lease on a domain; empty if the records are unavailable. */
+  Optional<Lease> lease(Name domain) throws IOException {
+    return unavailability.isPresent()
+        ? Optional.empty()
+        : Optional.of(RestoreLeases.acquire(cluster, domain));
+  }
+
   void end(Name destination) {
     unfinished.ifPresent(it -> it.end(destination));
+  }
+
+  /** Records that a part is back under its own name, so that backups do not take it for lost. */
+  void addSuccessor(Part part) {
+    registry.ifPresent(
+        known ->
+            cluster.domains().list(new Name(part.path())).lines().stream()
+                .map(PartOptions::of)
+                .filter(it -> it.path().equals(part.path()))
+                .filter(it -> !it.identity().equals(part.identity()))
+                .forEach(it -> known.putSuccessor(part, it, NodeLosses.of(cluster).recoveries())));
   }
 
   /** Records the creation id of a domain, by which its erasures are found after its deletion. */

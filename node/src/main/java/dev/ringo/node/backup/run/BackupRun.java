@@ -143,7 +143,7 @@ public final class BackupRun {
     Generation fresh = new Generation(cluster, start);
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
     if (named.isPresent() && ownership == Claims.Ownership.OWN) {
-      pruneOverdue(named.get(), listing, isOwn, lossesBefore);
+      pruneOverdue(named.get(), new RestoredParts(registry, listing, lossesBefore), isOwn);
     }
     ReusablePieces reusable =
         named.isPresent() && ownership == Claims.Ownership.FOREIGN
@@ -162,7 +162,8 @@ public final class BackupRun {
         PendingErasures.of(erasedBefore.orElse(ClusterErasures.NONE), reusable.generation());
     long read = readAll(listing, base, reusable, pending);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
-    Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
+    RestoredParts restored = new RestoredParts(registry, listing, losses);
+    Set<String> lost = accountForUnlisted(base, listing, restored, reusable, losses);
     boolean hasOmitted = omitErased(pending, reusable.generation());
     Generation generation = hasOmitted ? fresh : reusable.generation();
     omitDead(base, reusable);
@@ -196,7 +197,7 @@ public final class BackupRun {
     }
 
     if (isOwner) {
-      prune(new Pruner(archive, listing, objects, backup, partlyRead), isOwn, losses);
+      prune(new Pruner(archive, listing, restored, objects, backup, partlyRead), isOwn, losses);
     }
     removeUnusedObjects(reusable, backup);
     if (backup.pieces().map(Archive::nameOf).anyMatch(archive.damaged()::contains)) {
@@ -456,12 +457,17 @@ public final class BackupRun {
    * they are carried over. Returns the identities of those that are lost.
    */
   private Set<String> accountForUnlisted(
-      Backup base, Listing listing, ReusablePieces reusable, NodeLosses losses) {
+      Backup base,
+      Listing listing,
+      RestoredParts restored,
+      ReusablePieces reusable,
+      NodeLosses losses) {
     Set<String> paths = parts.values().stream().map(Part::path).collect(Collectors.toSet());
     Set<String> lost = new HashSet<>(base.history().lost());
     for (Part part : base.parts()) {
       if (parts.containsKey(part.identity())
           || part.path().equals(PartOptions.TOKENS_PATH)
+          || restored.successorOf(part).isPresent()
           || listing.wasDeleted(part)) {
         continue;
       }
@@ -507,9 +513,10 @@ public final class BackupRun {
    * Removes the backups that were already due after the last one, before anything is written. A
    * full target would otherwise never get to the end of a backup, where it is freed.
    */
-  private void pruneOverdue(
-      Archive.Named last, Listing listing, Predicate<Backup> isOwn, NodeLosses losses)
+  private void pruneOverdue(Archive.Named last, RestoredParts restored, Predicate<Backup> isOwn)
       throws IOException {
+    Listing listing = restored.listing();
+    NodeLosses losses = restored.losses();
     List<String> all = archive.backups();
     int count = all.size();
     // Whoever verifies may suspect the last backup, and then needs the earlier ones.
@@ -522,7 +529,7 @@ public final class BackupRun {
     ObjectCheck objects = new ObjectCheck(archive, false);
     Instant written = archive.store().attributes(Archive.BACKUPS).get(last.name()).modified();
     if (objects.usable(last.backup().parts(), written).equals(last.backup().parts())) {
-      new Pruner(archive, listing, objects, last.backup(), Map.of())
+      new Pruner(archive, listing, restored, objects, last.backup(), Map.of())
           .prune(settings.keep().get(), isOwn);
       if (archive.backups().size() < count) {
         archive.removeLoose();

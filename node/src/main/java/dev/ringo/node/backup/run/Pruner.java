@@ -22,6 +22,7 @@ import dev.ringo.retention.PruningRule.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,9 +40,13 @@ final class Pruner {
 
   private final Archive archive;
   private final Listing listing;
+  private final RestoredParts restoredParts;
   private final ObjectCheck objects;
   private final Backup newest;
+
+  /** By identity. A restored part joins them, so that its older backups are compared with it. */
   private final Map<String, Part> newestParts;
+
   private final Map<String, Set<Integer>> partlyRead;
   private final ErasureLedger erased = new ErasureLedger();
 
@@ -49,14 +54,16 @@ final class Pruner {
   Pruner(
       Archive archive,
       Listing listing,
+      RestoredParts restoredParts,
       ObjectCheck objects,
       Backup newest,
       Map<String, Set<Integer>> partlyRead) {
     this.archive = archive;
     this.listing = listing;
+    this.restoredParts = restoredParts;
     this.objects = objects;
     this.newest = newest;
-    this.newestParts = byIdentity(newest);
+    this.newestParts = new HashMap<>(byIdentity(newest));
     this.partlyRead = partlyRead;
     erased.addErasures(newest.erased());
   }
@@ -85,6 +92,9 @@ final class Pruner {
         continue;
       }
       Candidate candidate = candidate(backup.get(), isOwn.test(backup.get()));
+      backup.get().parts().stream()
+          .filter(this::livesOn)
+          .forEach(part -> newestParts.putIfAbsent(part.identity(), part));
       Facts facts = new Facts(name, backup.get());
       PruningRule.Outcome outcome = rule.decide(candidate, facts);
       foreign += candidate.isOwn() ? 0 : 1;
@@ -106,6 +116,16 @@ final class Pruner {
       retained.add(foreign + " backups of other clusters");
     }
     return retained;
+  }
+
+  /** Whether a part was restored into a domain or table of which the newest backup is complete. */
+  private boolean livesOn(Part part) {
+    return restoredParts
+        .successorOf(part)
+        .map(successor -> newestParts.get(successor.identity()))
+        .filter(now -> !newest.incomplete().contains(now.path()))
+        .filter(now -> now.pieces().stream().allMatch(objects::hasItsSize))
+        .isPresent();
   }
 
   private boolean isComplete(Backup backup) {
@@ -159,6 +179,11 @@ final class Pruner {
       return !newestParts.containsKey(dataset.id())
           && !newest.history().lost().contains(dataset.id())
           && listing.wasDeleted(part);
+    }
+
+    @Override
+    public boolean wasRestored(Dataset dataset) {
+      return livesOn(parts.get(dataset.id()));
     }
 
     @Override

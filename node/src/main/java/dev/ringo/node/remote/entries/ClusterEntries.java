@@ -47,8 +47,13 @@ public record ClusterEntries(Cluster cluster) {
    * @param maxBatchedValue the result of {@link #maxBatchedValue}
    */
   public EntrySink sinkOf(Name domain, int maxBatchedValue) {
+    return sinkOf(domain, maxBatchedValue, () -> {});
+  }
+
+  /** Like {@link #sinkOf(Name, int)}, with a guard that can fail each request before its end. */
+  public EntrySink sinkOf(Name domain, int maxBatchedValue, Runnable guard) {
     return new EntrySink(
-        new RestoredPuts(cluster, Paths.DOMAINS + "/" + domain),
+        new RestoredPuts(cluster, Paths.DOMAINS + "/" + domain, guard),
         new EntrySink.Limits(maxBatchedValue, BATCH_BYTES, Integer.MAX_VALUE));
   }
 

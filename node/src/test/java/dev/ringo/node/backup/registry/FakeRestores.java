@@ -13,6 +13,7 @@ import java.util.Map;
 public final class FakeRestores {
 
   private static final String TABLE = "/mon/table/ringo.backups/";
+  private static final String KEYS = "/mon/table/ringo.backups?keys&prefix=";
   private static final String EMPTY_LIST = "{\"end\":true,\"confirmed\":true}\n";
 
   private FakeRestores() {}
@@ -22,11 +23,24 @@ public final class FakeRestores {
         .onPrefix("GET /mon/data?name=", 200, EMPTY_LIST)
         .onPrefix("GET /mon/data?confirmed&name=", 200, EMPTY_LIST)
         .onPrefix("GET /mon/domains/domain?detail&name=", 200, "[]")
+        .onPrefix("GET " + KEYS, it -> listKeys(cluster, it))
         .onPrefix("PUT " + TABLE, it -> change(cluster, it))
         .onPrefix("DELETE " + TABLE, it -> change(cluster, it));
   }
 
-  private static void change(FakeCluster cluster, HttpExchange exchange) throws IOException {
+  private static synchronized void listKeys(FakeCluster cluster, HttpExchange exchange)
+      throws IOException {
+    String prefix = exchange.getRequestURI().toString().substring(KEYS.length());
+    StringBuilder lines = new StringBuilder();
+    cluster.snapshot().keySet().stream()
+        .filter(key -> key.startsWith(prefix))
+        .forEach(key -> lines.append("{\"path\":\"%s\"}\n".formatted(key)));
+    FakeGateway.answer(exchange, 200, (lines + EMPTY_LIST).getBytes(UTF_8));
+  }
+
+  /** Carries out a put or a deletion in the table of backups. */
+  public static synchronized void change(FakeCluster cluster, HttpExchange exchange)
+      throws IOException {
     String key = exchange.getRequestURI().getRawPath().substring(TABLE.length());
     String value = Base64.getEncoder().encodeToString(exchange.getRequestBody().readAllBytes());
     Map<String, String> lines = new HashMap<>(cluster.snapshot());

@@ -17,6 +17,7 @@ import dev.ringo.node.FakeReplies;
 import dev.ringo.node.backup.archive.Archive;
 import dev.ringo.node.backup.archive.Location;
 import dev.ringo.node.backup.registry.FakeCluster;
+import dev.ringo.node.backup.registry.FakeRestores;
 import dev.ringo.node.backup.restore.Restore;
 import dev.ringo.node.backup.restore.RestoreOptions;
 import dev.ringo.node.backup.restore.RestoreTarget;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -513,6 +515,38 @@ final class RestoreCommandTest {
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(run("restore", "d").err()).contains("add --at 2026-12-21T00:00:00Z");
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries");
+  }
+
+  @Test
+  void aDomainThatWasRestoredFromItsLastBackupIsNotLost() {
+    backUpAfterRestore(true);
+  }
+
+  @Test
+  void aDomainThatWasRestoredFromAnEarlierBackupKeepsItsLastOne() {
+    backUpAfterRestore(false);
+  }
+
+  /** Restores {@code d} with a new creation id, and checks what the next backup says and keeps. */
+  private void backUpAfterRestore(boolean isFromLast) {
+    for (String name : List.of("d", "e")) {
+      read(name + "?raw&from=0:2", new Entries().entry("later", "value").end("0:3"));
+      read(name + "?raw&from=0:3", new Entries().end("0:3"));
+    }
+    assertThat(run("backup").code()).isZero();
+    String successor = domain("d").replace("c1", "c2");
+    gateway.on("GET /mon/data?name=d", 200, FakeReplies.domains(successor + "{\"end\":true}"));
+    CommandRun restore =
+        isFromLast ? run("restore", "d") : run("restore", "d", "--at", "2026-12-21T00:00:00Z");
+    assertThat(restore.code()).as(restore.err()).isZero();
+    cluster.list(successor + domain("e") + "{\"end\":true,\"domains\":2}\n");
+    cluster.delete("t");
+
+    CommandRun backup = run("backup", "--take-over", "--keep", "1");
+
+    assertThat(backup.code()).as(backup.err()).isZero();
+    assertThat(backup.err().contains("d was lost")).as(backup.err()).isEqualTo(!isFromLast);
+    assertThat(directory.resolve("backups").toFile().list()).hasSize(isFromLast ? 1 : 2);
   }
 
   @Test
@@ -1161,7 +1195,6 @@ final class RestoreCommandTest {
 
   @Test
   void aSecondRestoreIntoTheSameDomainIsRefused() {
-    gateway.on("GET /mon/data?name=d", 200, FakeReplies.domains(domain("d") + "{\"end\":true}"));
     List<CommandRun> second = new CopyOnWriteArrayList<>();
     gateway.on(
         "POST /mon/data/d?restore",
@@ -1171,7 +1204,36 @@ final class RestoreCommandTest {
           FakeGateway.answer(post, 200, "{}".getBytes(UTF_8));
         });
     assertThat(run("restore", "d").code()).isZero();
-    assertFails(second.get(0), "another restore on this machine");
+    assertFails(second.get(0), "another restore to the same domain is in progress");
+    assertThat(changes()).containsOnlyOnce("POST /mon/data/d?restore");
+    assertThat(cluster.snapshot().keySet()).noneMatch(key -> key.startsWith("lease."));
+  }
+
+  @Test
+  @Timeout(30)
+  void aRestoreTakesOverFromAStalledOneWhichThenWritesNothing() {
+    CompletableFuture<Void> stall = new CompletableFuture<>();
+    CompletableFuture<CommandRun> second = new CompletableFuture<>();
+    String create = "POST /mon/data/d?create&replicas=3";
+    String renewal = "PUT /mon/table/ringo.backups/lease.";
+    gateway.on(
+        create,
+        post -> {
+          gateway.on(create, 200, "[\"ok\"]");
+          gateway.onPrefix(
+              renewal,
+              put -> {
+                if (stall.complete(null)) {
+                  second.join();
+                }
+                FakeRestores.change(cluster, put);
+              });
+          stall.join();
+          second.complete(run("restore", "d"));
+          FakeGateway.answer(post, 200, "[\"ok\"]".getBytes(UTF_8));
+        });
+    assertFails(run("restore", "d"), "took over while this one was stalled");
+    assertThat(second.join().code()).as(second.join().err()).isZero();
     assertThat(changes()).containsOnlyOnce("POST /mon/data/d?restore");
   }
 
