@@ -50,7 +50,12 @@ final class ObjectStores {
 
   static Peer minio(Processes processes) throws IOException {
     ObjectStores store = new ObjectStores(processes);
-    return store.signedBucket(List.of(store.servers.minio(Processes.NODES)), store.servers.root());
+    Optional<String> address = processes.minioAddress();
+    List<URI> urls =
+        address.isPresent()
+            ? store.servers.minioCluster(Processes.NODES, address.get())
+            : List.of(store.servers.minio(Processes.NODES));
+    return store.signedBucket(urls, store.servers.root());
   }
 
   static Peer ringo(Processes processes) throws IOException {

@@ -40,7 +40,7 @@ enum PeerKind {
   /** Like {@link #SEAWEEDFS}, through its S3 server. Requests are signed. */
   SEAWEEDFS_S3(ObjectStores::seaweedFsS3),
 
-  /** One process with erasure coding over three directories on disk. Requests are signed. */
+  /** One process or three, with erasure coding over three directories. Requests are signed. */
   MINIO(ObjectStores::minio),
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),

@@ -119,6 +119,13 @@ final class PeersBench implements Callable<Integer> {
           "With --quiet, shows what the servers' threads and the disk did during the slowest gets.")
   private boolean traces;
 
+  @Option(
+      names = "--minio-address",
+      paramLabel = "IP",
+      description =
+          "An address of this machine outside 127.0.0.0/8. With it, MinIO has three processes, not one.")
+  private Optional<String> minioAddress = Optional.empty();
+
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
@@ -146,6 +153,7 @@ final class PeersBench implements Callable<Integer> {
       throw CommandFailure.usage("--quiet needs Linux and root, to empty the page cache");
     }
     if (here != null) {
+      minioAddress.ifPresent(processes::runMinioAt);
       Optional<Path> counters = counts ? Optional.of(processes.addCounters()) : Optional.empty();
       try (Peer peer = here.start(processes)) {
         if (isQuiet) {

@@ -67,6 +67,16 @@ final class Processes {
   private Optional<Path> launcher = Optional.empty();
 
   private Optional<String> countersOption = Optional.empty();
+  private Optional<String> minioAddress = Optional.empty();
+
+  /** Makes MinIO a cluster of processes, which it forms only outside the loopback addresses. */
+  void runMinioAt(String address) {
+    minioAddress = Optional.of(address);
+  }
+
+  Optional<String> minioAddress() {
+    return minioAddress;
+  }
 
   /** Adds {@link JvmCounters} to the nodes that start from now on, and returns their directory. */
   Path addCounters() throws IOException {

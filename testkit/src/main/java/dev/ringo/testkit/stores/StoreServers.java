@@ -161,7 +161,7 @@ public final class StoreServers implements AutoCloseable {
     return ports;
   }
 
-  /** Starts the members of etcd, and returns the URL of the first. */
+  /** Starts the members of etcd, and returns their URLs. */
   public URI etcd(int count) throws IOException {
     int[] ports = FreePorts.choose(2 * count);
     String cluster =
@@ -195,7 +195,7 @@ public final class StoreServers implements AutoCloseable {
    *
    * @param host an address of this machine outside 127.0.0.0/8, which MinIO refuses for a cluster
    */
-  public URI minioCluster(int count, String host) throws IOException {
+  public List<URI> minioCluster(int count, String host) throws IOException {
     int[] ports = FreePorts.choose(count);
     List<URI> urls = IntStream.of(ports).mapToObj(port -> endpoint(host, port)).toList();
     List<String> drives =
@@ -205,7 +205,7 @@ public final class StoreServers implements AutoCloseable {
     for (URI url : urls) {
       startMinio("minio-" + url.getPort(), url, drives);
     }
-    return urls.get(0);
+    return urls;
   }
 
   private void startMinio(String name, URI url, List<String> drives) throws IOException {

@@ -215,7 +215,7 @@ final class Testbed implements AutoCloseable {
         () ->
             setup.nodes() == 1
                 ? servers.minio(1)
-                : servers.minioCluster(setup.nodes(), setup.minioAddress().orElseThrow()));
+                : servers.minioCluster(setup.nodes(), setup.minioAddress().orElseThrow()).get(0));
   }
 
   private Endpoint seaweedFs() throws Exception {
