@@ -20,6 +20,9 @@ public final class BuiltInTables {
    */
   public static final String UNFINISHED_RESTORE_PREFIX = "tokens.restore.";
 
+  /** Starts the keys in {@link #BACKUPS} by which running restores hold their leases. */
+  public static final String RESTORE_LEASE_PREFIX = "lease.";
+
   /** Starts the names of the empty domains that stand for targets missing from {@link #BACKUPS}. */
   public static final String PENDING_BACKUP_PREFIX = BACKUPS + "-pending.";
 

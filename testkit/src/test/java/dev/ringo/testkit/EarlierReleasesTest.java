@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The data and the backups of every release open, whole. See {@link ReleaseFixture}. */
 final class EarlierReleasesTest {
 
-  static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0");
+  static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0");
 
   @TempDir private Path directory;
 
@@ -77,7 +77,7 @@ final class EarlierReleasesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
   void aCodedValueIsDecodedFromAnyThreeOfItsFiveNodes(String release) throws IOException {
     String large =
         IntStream.rangeClosed(1, 1000)

@@ -21,6 +21,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequiredPermission;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.ring.BuiltInTables;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,9 @@ import org.slf4j.LoggerFactory;
 public record Access(Tokens tokens) {
 
   static final Logger AUDIT = LoggerFactory.getLogger("ringo.audit");
+
+  private static final String RESTORE_LEASES =
+      Call.TABLES + "/" + BuiltInTables.BACKUPS + "/" + BuiltInTables.RESTORE_LEASE_PREFIX;
   private static final Pattern HELD_KEY = Pattern.compile("([?&](?:hold|release)=)[^&]*");
 
   private static final Pattern BEARER = Pattern.compile("Bearer +(\\S+)", Pattern.CASE_INSENSITIVE);
@@ -262,12 +266,14 @@ public record Access(Tokens tokens) {
   private HttpResponse onReply(
       Call call, RequiredPermission required, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
-    // Nor are the entries of a mirror, whose URIs may have keys.
+    // Nor are the entries of a mirror, whose URIs may have keys, or the leases of restores, which
+    // are renewed twice a second.
     boolean isMirrored =
         call.route() == Route.MIRROR && call.partsAfter(Call.MIRROR + "/")[1].equals("entries");
     if (required.permission().filter(Permission.ADMIN::equals).isPresent()
         && !call.isRead()
-        && !isMirrored) {
+        && !isMirrored
+        && !call.path().startsWith(RESTORE_LEASES)) {
       audit(holder.auditName(), call, reply);
     }
     return call.is(HttpMethods.HEAD) ? reply : chargeReply(holder, reply);

@@ -139,17 +139,34 @@ final class ClusterManagementTest {
   @Test
   @ResourceLock("ringo.audit")
   void theAuditLogNamesTheOperation() {
+    assertThat(auditOf(() -> put(self, "operation=down&confirm=true")))
+        .contains("admin PUT " + self + " (down, confirmed): 409");
+  }
+
+  @Test
+  @ResourceLock("ringo.audit")
+  void theAuditLogOmitsTheLeasesOfRestores() {
+    List<String> lines =
+        auditOf(
+            () -> {
+              put("/mon/table/ringo.backups/lease.audited.1", "");
+              put("/mon/table/ringo.backups/audited", "");
+            });
+    assertThat(lines)
+        .filteredOn(line -> line.contains("audited"))
+        .containsExactly("admin PUT /mon/table/ringo.backups/audited: 404");
+  }
+
+  private static List<String> auditOf(Runnable requests) {
     Logger audit = (Logger) LoggerFactory.getLogger("ringo.audit");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     audit.addAppender(log);
     audit.setLevel(Level.INFO);
-    put(self, "operation=down&confirm=true");
+    requests.run();
     audit.setLevel(null);
     audit.detachAppender(log);
-    assertThat(List.copyOf(log.list))
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .contains("admin PUT " + self + " (down, confirmed): 409");
+    return List.copyOf(log.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   @Test

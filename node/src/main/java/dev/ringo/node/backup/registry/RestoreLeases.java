@@ -6,6 +6,7 @@ import dev.ringo.node.failure.CommandFailure;
 import dev.ringo.node.remote.Cluster;
 import dev.ringo.node.remote.Name;
 import dev.ringo.node.remote.RetryPolicy;
+import dev.ringo.ring.BuiltInTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class RestoreLeases implements Lease.Folder {
 
   private RestoreLeases(Cluster cluster, Name domain) {
     this.cluster = cluster;
-    this.prefix = "lease." + BackupRegistry.hash(domain.encoded()) + ".";
+    this.prefix = BuiltInTables.RESTORE_LEASE_PREFIX + BackupRegistry.hash(domain.encoded()) + ".";
   }
 
   /** Acquires the lease on a domain, which need not exist. Fails if another restore holds it. */
