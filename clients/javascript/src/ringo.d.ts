@@ -148,7 +148,8 @@ export class Ringo {
   delete(domain: Name, options?: Timeout): Promise<void>;
 
   /**
-   * Appends a value to a key exactly once, and returns the entry id.
+   * Appends a value to a key exactly once, and returns the entry id. In a bucket without versioning, it replaces the
+   * value.
    *
    * @param value a stream is sent as it is read and cannot be retried automatically; a `Blob` can
    * @throws RingoError whose `stored` is false if the value was not stored, or null if the outcome is unknown. Retry

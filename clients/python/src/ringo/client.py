@@ -263,6 +263,8 @@ class Ringo:
     ) -> Stored:
         """Appends a value to a key. On return, all in-sync replicas have stored it.
 
+        In a bucket without versioning, it replaces the value.
+
         :param value: bytes, a binary file (read from its current position) or an iterable of byte strings. Files and
             iterables are streamed. Pipes and iterables that are not sequences cannot be retried automatically; retry
             with the error's ``idempotency_key``.

@@ -706,7 +706,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     put:
-      summary: Adds the body as a value under a key, which may have plain slashes
+      summary: Adds the body as a value under a key, which may have plain slashes. In a bucket without versioning, replaces the value
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'

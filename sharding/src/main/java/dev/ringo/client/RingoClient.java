@@ -189,7 +189,8 @@ public interface RingoClient {
   }
 
   /**
-   * Adds a value under a key. Neither array may change before the stage completes.
+   * Adds a value under a key, or replaces it in a bucket without versioning. Neither array may
+   * change before the stage completes.
    *
    * @param key 1 to 4,096 bytes
    * @param value 0 to {@link ValueLimits#max} bytes; {@link #receive} accepts a blob without

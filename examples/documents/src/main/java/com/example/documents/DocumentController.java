@@ -41,7 +41,7 @@ public class DocumentController {
         .thenCompose(stored -> get(name));
   }
 
-  /** Returns the first value of the key, which never changes, and the current state. */
+  /** Returns the first value of the key, which no later put replaces, and the current state. */
   @GetMapping
   CompletionStage<Document> get(@PathVariable String name) {
     return texts

@@ -22,7 +22,7 @@ public final class ClusterOptions {
       names = "--token-file",
       paramLabel = "FILE",
       description =
-          "A file that contains the token; by default the token is read from RINGO_TOKEN.")
+          "A file that contains the token; by default it is RINGO_TOKEN, or else RINGO_SECRET_KEY.")
   private Path tokenFile;
 
   @Option(

@@ -15,7 +15,7 @@ public final class ExitCode {
   /** The cluster has removed this node. */
   public static final int DOWNED = 4;
 
-  /** A domain, table or key does not exist. */
+  /** A domain, table, key, legal hold, backup or unfinished restore does not exist. */
   public static final int NOT_FOUND = 5;
 
   /** A write's condition does not hold, a token exists, or a salvage has skipped conflicts. */

@@ -41,7 +41,8 @@ final class SourceOptions {
       names = "--key-column",
       paramLabel = "NAME",
       description =
-          "The column or JSON field of the keys; by default 'key', or else a CSV file's first column.")
+          "The column or JSON field of the keys; by default 'key', or else a CSV file's first column."
+              + " Required if a later CSV column is 'key' and none is 'value'.")
   private Optional<String> keyColumn = Optional.empty();
 
   @Option(
