@@ -42,7 +42,7 @@ public final class PruningRule {
   public interface Evidence {
     boolean wasDeleted(Dataset dataset);
 
-    /** Whether exactly these objects were restored into a dataset that the newest backup has. */
+    /** Whether exactly these objects were restored, and the newest backup still has their data. */
     default boolean wasRestored(Dataset dataset) {
       return false;
     }
@@ -82,8 +82,10 @@ public final class PruningRule {
       return new Outcome(true, List.of());
     }
     boolean isRecent = remaining-- > 0;
-    // What was restored lives on in the newest backup, as if this one were retained.
-    backup.datasets().stream().filter(evidence::wasRestored).forEach(it -> retain(it, backup));
+    if (!isRecent) {
+      // What was restored lives on in the newest backup, as if this one were retained.
+      backup.datasets().stream().filter(evidence::wasRestored).forEach(it -> retain(it, backup));
+    }
     List<Dataset> lastOf =
         backup.datasets().stream()
             .filter(dataset -> !isRecent && !isDispensable(dataset, backup, evidence))

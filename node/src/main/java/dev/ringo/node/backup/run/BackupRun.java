@@ -143,7 +143,7 @@ public final class BackupRun {
     Generation fresh = new Generation(cluster, start);
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
     if (named.isPresent() && ownership == Claims.Ownership.OWN) {
-      pruneOverdue(named.get(), new RestoredParts(registry, listing, lossesBefore), isOwn);
+      pruneOverdue(named.get(), listing, isOwn, lossesBefore);
     }
     ReusablePieces reusable =
         named.isPresent() && ownership == Claims.Ownership.FOREIGN
@@ -513,10 +513,9 @@ public final class BackupRun {
    * Removes the backups that were already due after the last one, before anything is written. A
    * full target would otherwise never get to the end of a backup, where it is freed.
    */
-  private void pruneOverdue(Archive.Named last, RestoredParts restored, Predicate<Backup> isOwn)
+  private void pruneOverdue(
+      Archive.Named last, Listing listing, Predicate<Backup> isOwn, NodeLosses losses)
       throws IOException {
-    Listing listing = restored.listing();
-    NodeLosses losses = restored.losses();
     List<String> all = archive.backups();
     int count = all.size();
     // Whoever verifies may suspect the last backup, and then needs the earlier ones.
@@ -529,7 +528,9 @@ public final class BackupRun {
     ObjectCheck objects = new ObjectCheck(archive, false);
     Instant written = archive.store().attributes(Archive.BACKUPS).get(last.name()).modified();
     if (objects.usable(last.backup().parts(), written).equals(last.backup().parts())) {
-      new Pruner(archive, listing, restored, objects, last.backup(), Map.of())
+      // The last backup may be older than a restore, so it does not stand in for what was restored.
+      RestoredParts none = new RestoredParts(Optional.empty(), listing, losses);
+      new Pruner(archive, listing, none, objects, last.backup(), Map.of())
           .prune(settings.keep().get(), isOwn);
       if (archive.backups().size() < count) {
         archive.removeLoose();

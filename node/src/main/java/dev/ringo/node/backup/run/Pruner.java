@@ -43,9 +43,10 @@ final class Pruner {
   private final RestoredParts restoredParts;
   private final ObjectCheck objects;
   private final Backup newest;
-
-  /** By identity. A restored part joins them, so that its older backups are compared with it. */
   private final Map<String, Part> newestParts;
+
+  /** The newest restored part of each identity, with which its older backups are compared. */
+  private final Map<String, Restored> restoredByIdentity = new HashMap<>();
 
   private final Map<String, Set<Integer>> partlyRead;
   private final ErasureLedger erased = new ErasureLedger();
@@ -63,7 +64,7 @@ final class Pruner {
     this.restoredParts = restoredParts;
     this.objects = objects;
     this.newest = newest;
-    this.newestParts = new HashMap<>(byIdentity(newest));
+    this.newestParts = byIdentity(newest);
     this.partlyRead = partlyRead;
     erased.addErasures(newest.erased());
   }
@@ -92,10 +93,8 @@ final class Pruner {
         continue;
       }
       Candidate candidate = candidate(backup.get(), isOwn.test(backup.get()));
-      backup.get().parts().stream()
-          .filter(this::livesOn)
-          .forEach(part -> newestParts.putIfAbsent(part.identity(), part));
       Facts facts = new Facts(name, backup.get());
+      facts.restored.forEach(restoredByIdentity::putIfAbsent);
       PruningRule.Outcome outcome = rule.decide(candidate, facts);
       foreign += candidate.isOwn() ? 0 : 1;
       boolean isLastComplete = !hasComplete && candidate.isOwn() && isComplete(backup.get());
@@ -118,14 +117,49 @@ final class Pruner {
     return retained;
   }
 
-  /** Whether a part was restored into a domain or table of which the newest backup is complete. */
-  private boolean livesOn(Part part) {
+  /** Returns the complete backup of the domain or table into which a part was restored. */
+  private Optional<Part> successorOf(Part part) {
     return restoredParts
         .successorOf(part)
         .map(successor -> newestParts.get(successor.identity()))
         .filter(now -> !newest.incomplete().contains(now.path()))
-        .filter(now -> now.pieces().stream().allMatch(objects::hasItsSize))
-        .isPresent();
+        .filter(now -> now.pieces().stream().allMatch(objects::hasItsSize));
+  }
+
+  private Archive sourceOf(String manifest) throws IOException {
+    Optional<Encryption> key = archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
+    return new Archive(archive.store(), key);
+  }
+
+  /** A part of a manifest, and its successor in the newest backup. */
+  private final class Restored {
+    private final String manifest;
+    private final Part part;
+    private final Part successor;
+    private Optional<Boolean> verdict = Optional.empty();
+
+    Restored(String manifest, Part part, Part successor) {
+      this.manifest = manifest;
+      this.part = part;
+      this.successor = successor;
+    }
+
+    /** Whether the successor has lost none of the part. Reads the entries at most once. */
+    boolean livesOn() {
+      if (verdict.isEmpty()) {
+        verdict = Optional.of(part.isTable() || hasAllEntries());
+      }
+      return verdict.get();
+    }
+
+    private boolean hasAllEntries() {
+      try {
+        return new RestoredEntries(sourceOf(manifest), part, erased)
+            .areIn(archive, successor, listing.expiryOf(successor).first() > 0);
+      } catch (IOException | CommandFailure e) {
+        return false;
+      }
+    }
   }
 
   private boolean isComplete(Backup backup) {
@@ -155,11 +189,16 @@ final class Pruner {
     private final String manifest;
     private final Map<String, Part> parts;
     private final String recoveries;
+    private final Map<String, Restored> restored = new HashMap<>();
 
     Facts(String manifest, Backup backup) {
       this.manifest = manifest;
       this.parts = byIdentity(backup);
       this.recoveries = backup.history().recoveries();
+      for (Part part : backup.parts()) {
+        successorOf(part)
+            .ifPresent(now -> restored.put(part.identity(), new Restored(manifest, part, now)));
+      }
     }
 
     String pathsOf(List<Dataset> datasets) {
@@ -183,13 +222,17 @@ final class Pruner {
 
     @Override
     public boolean wasRestored(Dataset dataset) {
-      return livesOn(parts.get(dataset.id()));
+      return restored.containsKey(dataset.id()) && restored.get(dataset.id()).livesOn();
     }
 
     @Override
     public boolean isCovered(Dataset dataset, Set<String> names) {
       Part old = parts.get(dataset.id());
-      Part now = newestParts.get(dataset.id());
+      Part now =
+          Optional.ofNullable(restoredByIdentity.get(dataset.id()))
+              .filter(Restored::livesOn)
+              .map(it -> it.part)
+              .orElse(newestParts.get(dataset.id()));
       if (now == null) {
         return false;
       } else if (old.isTable()) {
@@ -218,7 +261,8 @@ final class Pruner {
     private boolean wasReadAgain(Part table, Piece piece) {
       Set<Integer> read = partlyRead.get(table.identity());
       try {
-        return BackupEntries.count(source(), piece, it -> read.contains(table.partitionOf(it)))
+        return BackupEntries.count(
+                sourceOf(manifest), piece, it -> read.contains(table.partitionOf(it)))
             == piece.entries();
       } catch (IOException | CommandFailure e) {
         return false;
@@ -235,12 +279,6 @@ final class Pruner {
               || newer.stream().anyMatch(piece -> piece.repacked().isPresent()));
     }
 
-    private Archive source() throws IOException {
-      Optional<Encryption> key =
-          archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
-      return new Archive(archive.store(), key);
-    }
-
     /**
      * Compares the entry ids in the pieces of about one chunk. Those that compaction may have
      * removed are left to {@code superseded}.
@@ -249,7 +287,7 @@ final class Pruner {
         List<Piece> newer, List<Piece> older, Part domain, SupersededEntries superseded) {
       LongHashSet missing = new LongHashSet();
       try {
-        new Heads(source(), older)
+        new Heads(sourceOf(manifest), older)
             .drain(
                 entry -> {
                   if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
@@ -261,7 +299,7 @@ final class Pruner {
           return missing.isEmpty();
         }
         AtomicReference<EntryId> lastKept = new AtomicReference<>();
-        new Heads(source(), older)
+        new Heads(sourceOf(manifest), older)
             .drain(
                 entry -> {
                   if (missing.contains(entry.id().value())) {

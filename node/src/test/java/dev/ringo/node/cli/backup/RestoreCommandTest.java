@@ -519,16 +519,52 @@ final class RestoreCommandTest {
 
   @Test
   void aDomainThatWasRestoredFromItsLastBackupIsNotLost() {
-    backUpAfterRestore(true);
+    restoreSuccessor(true);
+
+    assertThat(backUpKeepingOne().err()).doesNotContain("d was lost");
+    assertThat(directory.resolve("backups").toFile().list()).hasSize(1);
   }
 
   @Test
   void aDomainThatWasRestoredFromAnEarlierBackupKeepsItsLastOne() {
-    backUpAfterRestore(false);
+    restoreSuccessor(false);
+
+    assertThat(backUpKeepingOne().err()).contains("d was lost");
+    assertThat(directory.resolve("backups").toFile().list()).hasSize(2);
   }
 
-  /** Restores {@code d} with a new creation id, and checks what the next backup says and keeps. */
-  private void backUpAfterRestore(boolean isFromLast) {
+  @Test
+  void aBackupStaysIfAnEntryWasLostAfterItsRestore() {
+    restoreSuccessor(true);
+    read("d?raw&from=0:1", new Entries().entry("later", "value").end("0:3"));
+
+    assertThat(backUpKeepingOne().err()).contains("the last with lost data of d");
+    assertThat(directory.resolve("backups").toFile().list()).hasSize(2);
+  }
+
+  @Test
+  void aBackupFromBeforeARestoreDoesNotReplaceTheRestoredOne() {
+    String[] restored = directory.resolve("backups").toFile().list();
+    String successor =
+        "{\"table\":true,\"path\":\"t\",\"creation\":\"10001\",\"id\":\"new\",\"chunks\":1}\n";
+    cluster.list(domain("d") + domain("e") + successor + "{\"end\":true,\"domains\":3}\n");
+    gateway.on("GET /mon/data?name=t", 200, FakeReplies.domains(successor + "{\"end\":true}"));
+    gateway.on("GET /mon/table/t", 200, "{\"end\":true}\n");
+    read("d?raw&from=0:2", new Entries().end("0:2"));
+    read("e?raw&from=0:2", new Entries().end("0:2"));
+    assertThat(backUpKeepingOne().err()).contains("the last with lost data of t");
+    CommandRun restore = run("restore", "t", "--at", "2026-12-21T00:00:00Z");
+    assertThat(restore.code()).as(restore.err()).isZero();
+    gateway.on("GET /mon/table/t", 500, "{\"code\":\"damaged\"}");
+    gateway.onPrefix(PARTITION, 500, "{\"code\":\"damaged\"}");
+
+    assertThat(run("backup", "--keep", "1").code()).isEqualTo(1);
+
+    assertThat(directory.resolve("backups").toFile().list()).contains(restored);
+  }
+
+  /** Backs up a second entry of {@code d}, and restores that domain with a new creation id. */
+  private void restoreSuccessor(boolean isFromLast) {
     for (String name : List.of("d", "e")) {
       read(name + "?raw&from=0:2", new Entries().entry("later", "value").end("0:3"));
       read(name + "?raw&from=0:3", new Entries().end("0:3"));
@@ -541,12 +577,13 @@ final class RestoreCommandTest {
     assertThat(restore.code()).as(restore.err()).isZero();
     cluster.list(successor + domain("e") + "{\"end\":true,\"domains\":2}\n");
     cluster.delete("t");
+    read("d?raw&from=0:1", new Entries().entry("old", "value").entry("later", "value").end("0:3"));
+  }
 
+  private CommandRun backUpKeepingOne() {
     CommandRun backup = run("backup", "--take-over", "--keep", "1");
-
     assertThat(backup.code()).as(backup.err()).isZero();
-    assertThat(backup.err().contains("d was lost")).as(backup.err()).isEqualTo(!isFromLast);
-    assertThat(directory.resolve("backups").toFile().list()).hasSize(isFromLast ? 1 : 2);
+    return backup;
   }
 
   @Test
