@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data disks of a cluster of three break, and are repaired or replaced, under load. */
-@Tag("nightly")
+@Tag("system")
 final class BrokenDisksIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -102,6 +102,7 @@ final class BrokenDisksIT {
   }
 
   @Test
+  @Tag("nightly")
   void hangingDisksAreRetiredAndReturnWithTheirReplicas() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "hanging-disks")).encrypted(), true);
     GatewayClient single = GatewayClient.of(cluster, "single", new DomainHistory(), LIMIT);
@@ -125,6 +126,7 @@ final class BrokenDisksIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeWithItsLogOnTheBrokenDiskStaysOutUntilItHasAnother() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "broken-log")), false);
 
@@ -143,6 +145,7 @@ final class BrokenDisksIT {
   }
 
   @Test
+  @Tag("nightly")
   void aStoreIsRetiredWhileItsDiskCannotBeReadOrItsJournalCannotBeOpened() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "unreadable-disk")), true);
     faults.failUncachedReads(data(0));
