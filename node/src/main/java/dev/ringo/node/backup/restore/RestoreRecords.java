@@ -44,6 +44,10 @@ final class RestoreRecords {
       unfinished = Optional.of(UnfinishedRestores.read(cluster));
       registry = Optional.of(BackupRegistry.read(cluster));
     } catch (CommandFailure e) {
+      if (e.code().equals("forbidden")) {
+        // The cluster's erasures, which every restore reads, need the same permission.
+        throw e;
+      }
       unavailability = Optional.of(e);
     }
   }

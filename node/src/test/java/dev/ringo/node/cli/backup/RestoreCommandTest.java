@@ -1231,6 +1231,17 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void aTokenWithoutThePermissionIsNotAdvisedToRestoreAnyway() {
+    gateway.on(
+        "GET /mon/table/ringo.backups", 403, "{\"code\":\"forbidden\",\"message\":\"No admin.\"}");
+
+    CommandRun restore = run("restore", "d");
+
+    assertFails(restore, "No admin.");
+    assertThat(restore.err()).doesNotContain("--at");
+  }
+
+  @Test
   void aSecondRestoreIntoTheSameDomainIsRefused() {
     List<CommandRun> second = new CopyOnWriteArrayList<>();
     gateway.on(
@@ -1293,7 +1304,7 @@ final class RestoreCommandTest {
 
   @Test
   void aRestoreThatCannotBeRecordedMustNameItsBackup() {
-    gateway.on("GET /mon/table/ringo.backups", 403, "{\"code\":\"forbidden\",\"message\":\"no\"}");
+    gateway.on("GET /mon/table/ringo.backups", 500, "{\"code\":\"damaged\",\"message\":\"no\"}");
     gateway.onPrefix("POST /mon/data/ringo.", 200, "[\"ok\"]");
     assertFails(run("restore", "d", "--yes"), "add --at 2026-12-21T00:00:00Z");
     assertThat(run("restore", "d", "--yes", "--at", "2026-12-21T00:00:00Z").code()).isZero();
