@@ -42,11 +42,6 @@ public final class PruningRule {
   public interface Evidence {
     boolean wasDeleted(Dataset dataset);
 
-    /** Whether exactly these objects were restored, and the newest backup still has their data. */
-    default boolean wasRestored(Dataset dataset) {
-      return false;
-    }
-
     /**
      * Whether each entry in these objects of a domain is in the newest backup, erased or expired.
      * For a stale table, whether the newest backup has read their partitions again, with no
@@ -82,10 +77,6 @@ public final class PruningRule {
       return new Outcome(true, List.of());
     }
     boolean isRecent = remaining-- > 0;
-    if (!isRecent) {
-      // What was restored lives on in the newest backup, as if this one were retained.
-      backup.datasets().stream().filter(evidence::wasRestored).forEach(it -> retain(it, backup));
-    }
     List<Dataset> lastOf =
         backup.datasets().stream()
             .filter(dataset -> !isRecent && !isDispensable(dataset, backup, evidence))

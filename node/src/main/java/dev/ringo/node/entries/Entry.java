@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** An entry of a domain. The head is its frames up to the value. The value can be read once. */
@@ -56,11 +55,6 @@ public record Entry(byte[] head, EntryId id, byte[] key, long length, InputStrea
     return head.length > Frame.OVERHEAD && new Frame(head, 0).has(Frame.VALUE_METADATA)
         ? MetadataCodec.fromFrame(Frame.at(head, 0))
         : Metadata.NONE;
-  }
-
-  /** Whether both may be one entry, which a restore gives another id if its own is taken. */
-  public boolean mayBeSameAs(Entry other) {
-    return id.mayBeAliasOf(other.id) && Arrays.equals(key, other.key);
   }
 
   public int valueCrc() {

@@ -6,11 +6,8 @@ import dev.ringo.http.reply.ReplicaTotal;
 import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.model.TableOptions;
 import dev.ringo.node.backup.archive.Archive;
-import dev.ringo.node.backup.archive.Backup.Part;
-import dev.ringo.node.backup.archive.Backup.Piece;
 import dev.ringo.node.backup.archive.ErasureMark;
 import dev.ringo.node.backup.archive.Location;
-import dev.ringo.node.backup.archive.PartOptions;
 import dev.ringo.node.failure.CommandFailure;
 import dev.ringo.node.remote.Cluster;
 import dev.ringo.node.remote.Name;
@@ -44,9 +41,6 @@ public final class BackupRegistry {
 
   /** Followed by the hash of a restored domain's path, a dot and its creation id. */
   private static final String RESTORED = "restored.";
-
-  /** Followed by a hash of a backup's part and of the domain or table that continues it. */
-  private static final String SUCCESSOR = "successor.";
 
   /** Followed by the hash of the losses after which the operator confirmed the targets. */
   private static final String CONFIRMED = "confirmed.";
@@ -221,32 +215,6 @@ public final class BackupRegistry {
     if (!versions.containsKey(key)) {
       put(key, List.of());
     }
-  }
-
-  /**
-   * Records that a domain or table has received all of a backup's part.
-   *
-   * @param recoveries see {@link NodeLosses#recoveries}
-   */
-  public void putSuccessor(Part restored, PartOptions successor, String recoveries) {
-    put(successorKey(restored, successor, recoveries), List.of());
-  }
-
-  /** Whether a domain or table has received all of a part, and no node was forgotten since. */
-  public boolean isSuccessor(Part restored, PartOptions successor, String recoveries) {
-    return versions.containsKey(successorKey(restored, successor, recoveries));
-  }
-
-  private static String successorKey(Part restored, PartOptions successor, String recoveries) {
-    List<String> objects = restored.pieces().stream().map(Piece::object).toList();
-    return SUCCESSOR
-        + hash(
-            String.join(
-                "\n",
-                restored.identity(),
-                successor.identity(),
-                recoveries,
-                String.join(" ", objects)));
   }
 
   /** Returns the creation ids of the domains that were restored under a path. */

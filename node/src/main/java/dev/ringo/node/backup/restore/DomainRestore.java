@@ -287,7 +287,7 @@ final class DomainRestore implements PartRestore {
       for (Optional<Entry> saved = backup.next();
           saved.isPresent() && backup.position() <= end;
           saved = backup.next()) {
-        if (held.isPresent() && held.get().mayBeSameAs(saved.get())) {
+        if (held.isPresent() && mayBeSame(held.get(), saved.get())) {
           previous = held.map(Entry::id);
           held = domain.next();
         } else if ((expired == 0 || previous.isPresent()) && !erased.test(saved.get())) {
@@ -318,6 +318,11 @@ final class DomainRestore implements PartRestore {
 
   private static boolean isSame(Entry one, Entry other) {
     return one.id().equals(other.id()) && Arrays.equals(one.key(), other.key());
+  }
+
+  /** A restored entry gets another id if its own is taken. */
+  private static boolean mayBeSame(Entry one, Entry other) {
+    return one.id().mayBeAliasOf(other.id()) && Arrays.equals(one.key(), other.key());
   }
 
   /** Returns the last entry from a chunk on. Lists only the end of the chunk if possible. */
@@ -359,7 +364,7 @@ final class DomainRestore implements PartRestore {
         Entry saved = next.get();
         if (isSame(saved, entry)) {
           return OptionalLong.of(entries.position());
-        } else if (saved.mayBeSameAs(entry) && listed.sha256().equals(Optional.of(sha256(saved)))) {
+        } else if (mayBeSame(saved, entry) && listed.sha256().equals(Optional.of(sha256(saved)))) {
           alias = OptionalLong.of(entries.position());
         }
       }

@@ -139,9 +139,6 @@ public final class Restore {
           missing.size() == before
               && !isDamaged(part)
               && !backup.incomplete().contains(part.path());
-      if (isWhole && name.encoded().equals(part.path())) {
-        records.addSuccessor(part);
-      }
       // A domain that was refused is as it was, and its backups must continue.
       if (isWhole || (restore.isUntouched() && !isContinued)) {
         records.end(name);

@@ -2,13 +2,10 @@ package dev.ringo.node.backup.restore;
 
 import dev.ringo.node.backup.archive.Archive;
 import dev.ringo.node.backup.archive.Backup;
-import dev.ringo.node.backup.archive.Backup.Part;
 import dev.ringo.node.backup.archive.Lease;
-import dev.ringo.node.backup.archive.PartOptions;
 import dev.ringo.node.backup.registry.BackupRegistry;
 import dev.ringo.node.backup.registry.Claims;
 import dev.ringo.node.backup.registry.KnownTarget;
-import dev.ringo.node.backup.registry.NodeLosses;
 import dev.ringo.node.backup.registry.PendingTargets;
 import dev.ringo.node.backup.registry.RestoreLeases;
 import dev.ringo.node.backup.registry.UnfinishedRestores;
@@ -117,17 +114,6 @@ final class RestoreRecords {
 
   void end(Name destination) {
     unfinished.ifPresent(it -> it.end(destination));
-  }
-
-  /** Records that a part is back under its own name, so that backups do not take it for lost. */
-  void addSuccessor(Part part) {
-    registry.ifPresent(
-        known ->
-            cluster.domains().list(new Name(part.path())).lines().stream()
-                .map(PartOptions::of)
-                .filter(it -> it.path().equals(part.path()))
-                .filter(it -> !it.identity().equals(part.identity()))
-                .forEach(it -> known.putSuccessor(part, it, NodeLosses.of(cluster).recoveries())));
   }
 
   /** Records the creation id of a domain, by which its erasures are found after its deletion. */

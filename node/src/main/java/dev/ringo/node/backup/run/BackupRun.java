@@ -162,8 +162,7 @@ public final class BackupRun {
         PendingErasures.of(erasedBefore.orElse(ClusterErasures.NONE), reusable.generation());
     long read = readAll(listing, base, reusable, pending);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
-    RestoredParts restored = new RestoredParts(registry, listing, losses);
-    Set<String> lost = accountForUnlisted(base, listing, restored, reusable, losses);
+    Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
     boolean hasOmitted = omitErased(pending, reusable.generation());
     Generation generation = hasOmitted ? fresh : reusable.generation();
     omitDead(base, reusable);
@@ -197,7 +196,7 @@ public final class BackupRun {
     }
 
     if (isOwner) {
-      prune(new Pruner(archive, listing, restored, objects, backup, partlyRead), isOwn, losses);
+      prune(new Pruner(archive, listing, objects, backup, partlyRead), isOwn, losses);
     }
     removeUnusedObjects(reusable, backup);
     if (backup.pieces().map(Archive::nameOf).anyMatch(archive.damaged()::contains)) {
@@ -457,17 +456,12 @@ public final class BackupRun {
    * they are carried over. Returns the identities of those that are lost.
    */
   private Set<String> accountForUnlisted(
-      Backup base,
-      Listing listing,
-      RestoredParts restored,
-      ReusablePieces reusable,
-      NodeLosses losses) {
+      Backup base, Listing listing, ReusablePieces reusable, NodeLosses losses) {
     Set<String> paths = parts.values().stream().map(Part::path).collect(Collectors.toSet());
     Set<String> lost = new HashSet<>(base.history().lost());
     for (Part part : base.parts()) {
       if (parts.containsKey(part.identity())
           || part.path().equals(PartOptions.TOKENS_PATH)
-          || restored.successorOf(part).isPresent()
           || listing.wasDeleted(part)) {
         continue;
       }
@@ -528,9 +522,7 @@ public final class BackupRun {
     ObjectCheck objects = new ObjectCheck(archive, false);
     Instant written = archive.store().attributes(Archive.BACKUPS).get(last.name()).modified();
     if (objects.usable(last.backup().parts(), written).equals(last.backup().parts())) {
-      // The last backup may be older than a restore, so it does not stand in for what was restored.
-      RestoredParts none = new RestoredParts(Optional.empty(), listing, losses);
-      new Pruner(archive, listing, none, objects, last.backup(), Map.of())
+      new Pruner(archive, listing, objects, last.backup(), Map.of())
           .prune(settings.keep().get(), isOwn);
       if (archive.backups().size() < count) {
         archive.removeLoose();

@@ -22,7 +22,6 @@ import dev.ringo.retention.PruningRule.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -40,14 +39,9 @@ final class Pruner {
 
   private final Archive archive;
   private final Listing listing;
-  private final RestoredParts restoredParts;
   private final ObjectCheck objects;
   private final Backup newest;
   private final Map<String, Part> newestParts;
-
-  /** The newest restored part of each identity, with which its older backups are compared. */
-  private final Map<String, Restored> restoredByIdentity = new HashMap<>();
-
   private final Map<String, Set<Integer>> partlyRead;
   private final ErasureLedger erased = new ErasureLedger();
 
@@ -55,13 +49,11 @@ final class Pruner {
   Pruner(
       Archive archive,
       Listing listing,
-      RestoredParts restoredParts,
       ObjectCheck objects,
       Backup newest,
       Map<String, Set<Integer>> partlyRead) {
     this.archive = archive;
     this.listing = listing;
-    this.restoredParts = restoredParts;
     this.objects = objects;
     this.newest = newest;
     this.newestParts = byIdentity(newest);
@@ -94,7 +86,6 @@ final class Pruner {
       }
       Candidate candidate = candidate(backup.get(), isOwn.test(backup.get()));
       Facts facts = new Facts(name, backup.get());
-      facts.restored.forEach(restoredByIdentity::putIfAbsent);
       PruningRule.Outcome outcome = rule.decide(candidate, facts);
       foreign += candidate.isOwn() ? 0 : 1;
       boolean isLastComplete = !hasComplete && candidate.isOwn() && isComplete(backup.get());
@@ -115,51 +106,6 @@ final class Pruner {
       retained.add(foreign + " backups of other clusters");
     }
     return retained;
-  }
-
-  /** Returns the complete backup of the domain or table into which a part was restored. */
-  private Optional<Part> successorOf(Part part) {
-    return restoredParts
-        .successorOf(part)
-        .map(successor -> newestParts.get(successor.identity()))
-        .filter(now -> !newest.incomplete().contains(now.path()))
-        .filter(now -> now.pieces().stream().allMatch(objects::hasItsSize));
-  }
-
-  private Archive sourceOf(String manifest) throws IOException {
-    Optional<Encryption> key = archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
-    return new Archive(archive.store(), key);
-  }
-
-  /** A part of a manifest, and its successor in the newest backup. */
-  private final class Restored {
-    private final String manifest;
-    private final Part part;
-    private final Part successor;
-    private Optional<Boolean> verdict = Optional.empty();
-
-    Restored(String manifest, Part part, Part successor) {
-      this.manifest = manifest;
-      this.part = part;
-      this.successor = successor;
-    }
-
-    /** Whether the successor has lost none of the part. Reads the entries at most once. */
-    boolean livesOn() {
-      if (verdict.isEmpty()) {
-        verdict = Optional.of(part.isTable() || hasAllEntries());
-      }
-      return verdict.get();
-    }
-
-    private boolean hasAllEntries() {
-      try {
-        return new RestoredEntries(sourceOf(manifest), part, erased)
-            .areIn(archive, successor, listing.expiryOf(successor).first() > 0);
-      } catch (IOException | CommandFailure e) {
-        return false;
-      }
-    }
   }
 
   private boolean isComplete(Backup backup) {
@@ -189,16 +135,11 @@ final class Pruner {
     private final String manifest;
     private final Map<String, Part> parts;
     private final String recoveries;
-    private final Map<String, Restored> restored = new HashMap<>();
 
     Facts(String manifest, Backup backup) {
       this.manifest = manifest;
       this.parts = byIdentity(backup);
       this.recoveries = backup.history().recoveries();
-      for (Part part : backup.parts()) {
-        successorOf(part)
-            .ifPresent(now -> restored.put(part.identity(), new Restored(manifest, part, now)));
-      }
     }
 
     String pathsOf(List<Dataset> datasets) {
@@ -221,18 +162,9 @@ final class Pruner {
     }
 
     @Override
-    public boolean wasRestored(Dataset dataset) {
-      return restored.containsKey(dataset.id()) && restored.get(dataset.id()).livesOn();
-    }
-
-    @Override
     public boolean isCovered(Dataset dataset, Set<String> names) {
       Part old = parts.get(dataset.id());
-      Part now =
-          Optional.ofNullable(restoredByIdentity.get(dataset.id()))
-              .filter(Restored::livesOn)
-              .map(it -> it.part)
-              .orElse(newestParts.get(dataset.id()));
+      Part now = newestParts.get(dataset.id());
       if (now == null) {
         return false;
       } else if (old.isTable()) {
@@ -261,8 +193,7 @@ final class Pruner {
     private boolean wasReadAgain(Part table, Piece piece) {
       Set<Integer> read = partlyRead.get(table.identity());
       try {
-        return BackupEntries.count(
-                sourceOf(manifest), piece, it -> read.contains(table.partitionOf(it)))
+        return BackupEntries.count(source(), piece, it -> read.contains(table.partitionOf(it)))
             == piece.entries();
       } catch (IOException | CommandFailure e) {
         return false;
@@ -279,6 +210,12 @@ final class Pruner {
               || newer.stream().anyMatch(piece -> piece.repacked().isPresent()));
     }
 
+    private Archive source() throws IOException {
+      Optional<Encryption> key =
+          archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
+      return new Archive(archive.store(), key);
+    }
+
     /**
      * Compares the entry ids in the pieces of about one chunk. Those that compaction may have
      * removed are left to {@code superseded}.
@@ -287,7 +224,7 @@ final class Pruner {
         List<Piece> newer, List<Piece> older, Part domain, SupersededEntries superseded) {
       LongHashSet missing = new LongHashSet();
       try {
-        new Heads(sourceOf(manifest), older)
+        new Heads(source(), older)
             .drain(
                 entry -> {
                   if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
@@ -299,7 +236,7 @@ final class Pruner {
           return missing.isEmpty();
         }
         AtomicReference<EntryId> lastKept = new AtomicReference<>();
-        new Heads(sourceOf(manifest), older)
+        new Heads(source(), older)
             .drain(
                 entry -> {
                   if (missing.contains(entry.id().value())) {
