@@ -169,7 +169,7 @@ public interface Table<K, V> {
    * Adds to the value of a key, atomically, and returns the sum. The partition's owner does that,
    * so concurrent increments do not conflict, and one that the client resends counts once.
    *
-   * <p>The value is a decimal integer of 64 bits in ASCII, as {@link Codec#json} writes a {@code
+   * <p>The value is a decimal integer of 64 bits in ASCII, as {@code Codec.json} writes a {@code
    * Long}, whatever this table's codec. A key without a value counts as 0. Another value, or a sum
    * that overflows, is refused with the reason {@code INVALID}.
    */

@@ -39,7 +39,7 @@ public record Backup(
    * What preceded a backup.
    *
    * @param run the time of the first of the consecutive backups of its generation in the target
-   * @param recoveries see {@link NodeLosses#recoveries}
+   * @param recoveries see {@code NodeLosses.recoveries}
    * @param lost the identities of the parts that vanished from the cluster without a deletion
    */
   public record History(String run, String recoveries, Set<String> lost) {

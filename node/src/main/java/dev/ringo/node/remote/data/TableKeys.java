@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The calls of {@code ringo table}. Unlike {@link Tables}, they never repeat a write. */
+/**
+ * The calls of {@code ringo table}. Unlike {@link dev.ringo.node.remote.Tables}, they never repeat
+ * a write.
+ */
 public record TableKeys(Cluster cluster, Name table) {
 
   public record Created(int partitions, ReplicaTotal replicas) {}
