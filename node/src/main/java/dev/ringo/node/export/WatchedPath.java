@@ -10,6 +10,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,8 @@ record WatchedPath(Path root, Path file) {
   /** Waits until the clock has left a recent time, because a change in the same tick keeps it. */
   private static Instant settledChangeTimeOf(Path directory) throws IOException {
     Instant changed = changeTimeOf(directory);
-    Duration tick = changed.getNano() == 0 ? COARSE_TICK : FINE_TICK;
+    boolean isWholeSecond = changed.equals(changed.truncatedTo(ChronoUnit.SECONDS));
+    Duration tick = isWholeSecond ? COARSE_TICK : FINE_TICK;
     if (Duration.between(changed, Instant.now()).abs().compareTo(tick) < 0) {
       Pause.forNanos(tick.toNanos());
     }
